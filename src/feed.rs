@@ -13,11 +13,21 @@ pub(crate) struct Feed(Chunks<Arc<FeedItem>>);
 impl Feed {
     /// Number of events up to event `seq`.
     pub(crate) fn until(&self, seq: u64) -> usize {
+        self.count_while(|_, item| item.seq <= seq)
+    }
+
+    /// Number of events at the start that both feeds share.
+    pub(crate) fn in_common(&self, other: &Feed) -> usize {
+        self.count_while(|place, item| other.get(place).is_some_and(|twin| Arc::ptr_eq(item, twin)))
+    }
+
+    /// Binary search for the first event that fails a test. All later ones must fail it, too.
+    fn count_while(&self, passes: impl Fn(usize, &Arc<FeedItem>) -> bool) -> usize {
         let (mut low, mut high) = (0, self.len());
         while low < high {
             let middle = usize::midpoint(low, high);
             match self.get(middle) {
-                Some(item) if item.seq <= seq => low = middle + 1,
+                Some(item) if passes(middle, item) => low = middle + 1,
                 _ => high = middle,
             }
         }

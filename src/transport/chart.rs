@@ -35,24 +35,50 @@ pub(crate) struct Chart {
     pub(crate) ticks: Vec<Tick>,
 }
 
-/// Name of a mark in style sheets, if it is drawn.
-fn kind(mark: Mark) -> Option<&'static str> {
-    match mark {
-        Mark::Election => Some("election"),
-        Mark::Fault => Some("fault"),
-        Mark::Client => Some("client"),
-        Mark::Commit => Some("commit"),
-        Mark::Violation => Some("violation"),
-        Mark::Members => Some("members"),
-        Mark::Leader | Mark::StepDown => None,
+/// The marks that are drawn, with their names in style sheets. Later ones cover earlier ones.
+const KINDS: [(Mark, &str); 6] = [
+    (Mark::Commit, "commit"),
+    (Mark::Client, "client"),
+    (Mark::Election, "election"),
+    (Mark::Members, "members"),
+    (Mark::Fault, "fault"),
+    (Mark::Violation, "violation"),
+];
+
+/// Index of a feed by mark. A long run has millions of items: too many to read for each chart.
+#[derive(Debug, Default)]
+pub(crate) struct MarkIndex {
+    feed: Feed,
+    /// Places in the feed, for each of [`KINDS`].
+    ticks: [Vec<usize>; KINDS.len()],
+    leaders: Vec<usize>,
+}
+
+impl MarkIndex {
+    /// Switches to another feed, and reads only the items that the old one lacks.
+    pub(crate) fn update(&mut self, feed: &Feed) {
+        let known = self.feed.in_common(feed);
+        for places in self.ticks.iter_mut().chain([&mut self.leaders]) {
+            places.truncate(places.partition_point(|place| *place < known));
+        }
+        for (place, item) in (known..).zip(feed.since(known)) {
+            let mut kinds = KINDS.iter().zip(&mut self.ticks);
+            if let Some((_, places)) = kinds.find(|((mark, _), _)| *mark == item.mark) {
+                places.push(place);
+            } else if item.mark == Mark::Leader {
+                self.leaders.push(place);
+            }
+        }
+        self.feed = feed.clone();
     }
 }
 
 /// The timeline of a run of `end` events.
-pub(crate) fn chart(feed: &Feed, end: u64) -> Chart {
+pub(crate) fn chart(index: &MarkIndex, end: u64) -> Chart {
+    let feed = &index.feed;
     let per_cent = |seq: u64| 100.0 * seq as f64 / end.max(1) as f64;
     let mut chart = Chart::default();
-    let mut leaders = feed.iter().filter(|item| item.mark == Mark::Leader).peekable();
+    let mut leaders = index.leaders.iter().filter_map(|place| feed.get(*place)).peekable();
     while let Some(item) = leaders.next() {
         let until = leaders.peek().map_or(end, |next| next.seq);
         let width = per_cent(until) - per_cent(item.seq);
@@ -72,19 +98,13 @@ pub(crate) fn chart(feed: &Feed, end: u64) -> Chart {
             },
         });
     }
-    let mut last = [("", f64::MIN); 6];
-    for item in feed.iter() {
-        let Some(kind) = kind(item.mark) else { continue };
-        let at = per_cent(item.seq);
-        let Some(slot) = last.iter_mut().find(|(known, _)| *known == kind || known.is_empty())
-        else {
-            continue;
-        };
-        if slot.0 == kind && at - slot.1 < MARK_DISTANCE_MIN {
-            continue;
+    let position = |place: &usize| feed.get(*place).map_or(0.0, |item| per_cent(item.seq));
+    for ((_, kind), places) in KINDS.into_iter().zip(&index.ticks) {
+        let mut next = 0;
+        while let Some(at) = places.get(next).map(position) {
+            chart.ticks.push(Tick { at, kind });
+            next = places.partition_point(|place| position(place) - at < MARK_DISTANCE_MIN);
         }
-        *slot = (kind, at);
-        chart.ticks.push(Tick { at, kind });
     }
     chart
 }
@@ -126,10 +146,33 @@ mod tests {
         })
     }
 
+    fn index(feed: &Feed) -> MarkIndex {
+        let mut index = MarkIndex::default();
+        index.update(feed);
+        index
+    }
+
+    #[test]
+    fn follows_a_feed_that_grows_and_branches() {
+        let mut items = vec![item(10, Mark::Leader, 1), item(20, Mark::Commit, 1)];
+        let mut index = index(&items.clone().into());
+        let mut drawn = |items: &[Arc<FeedItem>]| {
+            index.update(&items.to_vec().into());
+            let Chart { bands, ticks } = chart(&index, 100);
+            (bands.len(), ticks.iter().map(|tick| (tick.kind, tick.at)).collect::<Vec<_>>())
+        };
+        items.extend([item(30, Mark::Fault, 1), item(40, Mark::Leader, 2)]);
+        assert_eq!(drawn(&items), (2, vec![("commit", 20.0), ("fault", 30.0)]));
+        items.truncate(2);
+        items.push(item(50, Mark::Commit, 1));
+        assert_eq!(drawn(&items), (1, vec![("commit", 20.0), ("commit", 50.0)]));
+        assert_eq!(drawn(&[]), (0, vec![]));
+    }
+
     #[test]
     fn a_band_ends_at_the_next_leader() {
         let feed = vec![item(20, Mark::Leader, 1), item(60, Mark::Leader, 3)].into();
-        let bands = chart(&feed, 100).bands;
+        let bands = chart(&index(&feed), 100).bands;
         let spans: Vec<_> = bands.iter().map(|band| (band.start, band.width, band.term)).collect();
         assert_eq!(spans, [(20.0, 40.0, 1), (60.0, 40.0, 3)]);
         assert_eq!(bands[0].text, "term 1 · n4");
@@ -151,7 +194,7 @@ mod tests {
     #[test]
     fn leaves_out_marks_that_overlap() {
         let feed: Vec<_> = (0..1_000).map(|seq| item(seq, Mark::Commit, 1)).collect();
-        assert!(chart(&feed.into(), 1_000).ticks.len() <= 170);
-        assert_eq!(chart(&Feed::default(), 0), Chart::default());
+        assert!(chart(&index(&feed.into()), 1_000).ticks.len() <= 170);
+        assert_eq!(chart(&MarkIndex::default(), 0), Chart::default());
     }
 }

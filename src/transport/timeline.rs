@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::TimelineData;
-use super::chart::{Band, Chart, Tick, chart, near};
+use super::chart::{Band, Chart, MarkIndex, Tick, chart, near};
 use crate::action::Action;
 use crate::platform::dom;
 use crate::words::{self, Decimal};
@@ -123,7 +123,9 @@ struct PictureProps {
 #[component]
 fn Picture(props: &PictureProps) -> Html {
     let TimelineData { feed, end, other } = &props.data;
-    let Chart { bands, ticks } = chart(feed, *end);
+    let index = use_mut_ref(MarkIndex::default);
+    index.borrow_mut().update(feed);
+    let Chart { bands, ticks } = chart(&index.borrow(), *end);
     let position = |seq: u64| per_cent((100.0 * seq as f64 / (*end).max(1) as f64).min(100.0));
     html! {
         <>
