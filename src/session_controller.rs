@@ -243,7 +243,11 @@ impl SessionController {
         if self.paste.is_some() {
             let start = real_ms();
             while self.read_paste(LINES_PER_CHECK) && real_ms() - start < WORK_MS {}
-            if self.paste.is_none() {
+            // Taking all the lines is enough work for one frame: later ones show and save them.
+            if self.is_running() {
+                (self.panels_are_behind, self.panels_due_ms) = (true, 0.0);
+                self.save_due_ms = PANEL_MS / 2.0;
+            } else {
                 self.refresh();
             }
             return Redraw::Components;
@@ -341,11 +345,14 @@ impl SessionController {
 
     /// Goes forward to the next event of the feed. If none comes, it stays, and returns false.
     pub(crate) fn skip_forward(&mut self) -> bool {
-        let mut ahead = self.session.clone();
-        if ahead.step_interesting(SEARCH_MAX) == Progress::Pending && !self.session.needs_time() {
+        // A command that needs time can have a long paste behind it, which is slow to copy.
+        let before = (!self.session.needs_time()).then(|| self.session.clone());
+        if let (Progress::Pending, Some(before)) =
+            (self.session.step_interesting(SEARCH_MAX), before)
+        {
+            self.session = before;
             return false;
         }
-        self.session = ahead;
         self.clock.playing = false;
         self.show_new_moment();
         true
@@ -427,7 +434,9 @@ impl SessionController {
     /// Interrupts the running command (Ctrl-C).
     pub(crate) fn interrupt(&mut self) {
         self.stop_playback();
-        self.paste = None;
+        if let Some(mut paste) = self.paste.take() {
+            self.session.discard(&mut paste);
+        }
         self.session.interrupt();
         self.refresh();
     }

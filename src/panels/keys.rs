@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::PanelOptions;
 use super::data::KeyLayout;
 use super::key_form::{KeyForm, KeyFormState, last_result};
-use super::key_table::{Cell, rows};
+use super::key_table::{Cell, Row, rows};
 use super::table::{choices, table, text_cells};
 use crate::action::Action;
 use crate::platform::dom;
@@ -135,17 +135,32 @@ fn EveryNode(props: &EveryNodeProps) -> Html {
                 </thead>
                 <tbody>
                     for row in rows {
-                        <tr
-                            key={&*row.key}
-                            data-newest={(newest.as_ref() == Some(&row.key)).then_some("")}
-                        >
-                            { key_cell(&row.key) }
-                            { for row.cells.iter().map(value_cell) }
-                        </tr>
+                        <ComparedKey
+                            key={row.key.clone()}
+                            is_newest={newest.as_ref() == Some(&row.key)}
+                            row={row.clone()}
+                        />
                     }
                 </tbody>
             </table>
         </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ComparedKeyProps {
+    row: Row,
+    is_newest: bool,
+}
+
+/// One key on every node. As a component, it is only drawn when it has changed.
+#[component]
+fn ComparedKey(props: &ComparedKeyProps) -> Html {
+    html! {
+        <tr data-newest={props.is_newest.then_some("")}>
+            { key_cell(&props.row.key) }
+            { for props.row.cells.iter().map(value_cell) }
+        </tr>
     }
 }
 

@@ -9,6 +9,7 @@
 
 mod checkpoints;
 mod commands;
+mod discarded;
 mod execute;
 mod files;
 mod goals;
@@ -43,6 +44,7 @@ pub use self::setup::Setup;
 pub use self::travel::OtherFuture;
 
 use self::checkpoints::Checkpoints;
+use self::discarded::Discarded;
 use self::live::{Live, Trace};
 use self::queue::Batch;
 use self::timeline::{Moment, Recorded, Timeline};
@@ -150,6 +152,7 @@ pub struct Session {
     ahead: Chunks<Arc<FeedItem>>,
     /// Lines that wait, in the order in which they were given.
     queue: Vec<Batch>,
+    discarded: Discarded,
     /// The event to which a saved session is being replayed.
     restore_target: Option<Moment>,
     /// Predicates that depend on the past, and must observe every event.
@@ -397,6 +400,7 @@ impl Session {
         budget: u32,
         goes_on: impl Fn(&Session) -> bool,
     ) -> Progress {
+        self.discarded.free_some();
         for _ in 0..budget {
             if !goes_on(self) {
                 return Progress::Reached;
@@ -486,7 +490,7 @@ impl Session {
 
     /// Ends all commands, running and waiting: nothing more can happen.
     fn give_up(&mut self) {
-        self.queue.clear();
+        self.discard_queue();
         self.live.give_up();
     }
 

@@ -195,6 +195,12 @@ impl Session {
             self.submit_now(Line { source: line.to_string(), ..line });
         }
         self.tell_forgotten(&forgotten);
+        forgotten.into_iter().for_each(|batch| self.discarded.add(batch.lines));
+    }
+
+    /// Discards all waiting lines.
+    pub(super) fn discard_queue(&mut self) {
+        self.queue.drain(..).for_each(|batch| self.discarded.add(batch.lines));
     }
 
     /// Lists the lines that will not run.

@@ -7,6 +7,7 @@ use script::{Line, ScriptError, parse_script};
 use sim::{Chunks, Settings};
 
 use super::checkpoints::Checkpoints;
+use super::discarded::Discarded;
 use super::live::Live;
 use super::queue::Given;
 use super::timeline::Timeline;
@@ -51,6 +52,7 @@ impl Setup {
             end: 0,
             ahead: Chunks::default(),
             queue: Vec::new(),
+            discarded: Discarded::default(),
             restore_target: None,
             standing: Vec::new(),
             reached: BTreeMap::new(),

@@ -52,7 +52,7 @@ impl Session {
     /// replayed, [`Session::arrive`] goes forward to it.
     pub fn seek(&mut self, event: u64) {
         if self.is_arriving() && event > self.seq() {
-            self.queue.clear();
+            self.discard_queue();
             self.restore_target = Some(Moment { seq: event, issued: 0 });
             return;
         }
@@ -76,7 +76,7 @@ impl Session {
 
     /// Discards waiting lines, and stops a restore.
     fn stop_waiting(&mut self) {
-        self.queue.clear();
+        self.discard_queue();
         self.restore_target = None;
     }
 

@@ -34,6 +34,7 @@ impl Session {
     /// # Errors
     /// As [`Session::apply`].
     pub fn read_on(&mut self, paste: &mut Paste, most: usize) -> Result<Progress, ScriptError> {
+        self.discarded.free_some();
         let lines = match paste.read(most) {
             Ok(false) => return Ok(Progress::Pending),
             Ok(true) => {
@@ -49,9 +50,15 @@ impl Session {
             }
             Err(error) => {
                 self.live.refuse(paste.text(), &error);
+                self.discard(paste);
                 Err(error)
             }
         }
+    }
+
+    /// Discards the lines that were read of a text.
+    pub fn discard(&mut self, paste: &mut Paste) {
+        self.discarded.add(std::mem::take(&mut paste.lines));
     }
 
     /// Completions of a line: commands, flags, and existing keys.
