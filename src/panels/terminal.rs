@@ -206,5 +206,6 @@ fn output(piece: Piece<'_>) -> Html {
     if piece.text.is_empty() {
         return Html::default();
     }
-    html! { <div class={class}>{ piece.text.trim_end_matches('\n') }</div> }
+    let client = piece.client.map(str::to_owned);
+    html! { <div class={class} data-client={client}>{ piece.text.trim_end_matches('\n') }</div> }
 }

@@ -27,6 +27,9 @@ pub struct TerminalEntry {
     pub exit: Option<i32>,
     /// Output of background jobs during this line, with `[1] ` before each line.
     pub jobs: String,
+    /// Where in `jobs` the output of a client begins. Each client numbers its jobs from 1.
+    #[serde(default)]
+    pub job_clients: Vec<(usize, String)>,
     /// Remarks of the lab, shown muted.
     pub remarks: Vec<String>,
     /// Everything written while this was the newest line, in order.
@@ -66,6 +69,8 @@ pub struct Piece<'a> {
     pub text: Cow<'a, str>,
     /// The earlier line that it belongs to, if that line still ran.
     pub of: Option<&'a TerminalEntry>,
+    /// The client whose job wrote it.
+    pub client: Option<&'a str>,
 }
 
 impl TerminalEntry {
@@ -77,11 +82,32 @@ impl TerminalEntry {
     ) -> impl Iterator<Item = Piece<'a>> {
         self.order.iter().filter_map(move |written| {
             if written.entry == self.id {
-                return Some(Piece { kind: written.kind, text: self.text(written), of: None });
+                let client = self.job_client(written);
+                return Some(Piece {
+                    kind: written.kind,
+                    text: self.text(written),
+                    of: None,
+                    client,
+                });
             }
             let of = entries.clone().rfind(|entry| entry.id == written.entry)?;
-            Some(Piece { kind: written.kind, text: of.text(written), of: Some(of) })
+            Some(Piece { kind: written.kind, text: of.text(written), of: Some(of), client: None })
         })
+    }
+
+    fn job_client(&self, written: &Written) -> Option<&str> {
+        let after = self.job_clients.partition_point(|(from, _)| *from <= written.from);
+        let (_, client) = self.job_clients.get(after.checked_sub(1)?)?;
+        (written.kind == PieceKind::Job).then_some(client)
+    }
+
+    /// Shows output of a client's job below this line, which is the newest.
+    pub(crate) fn show_job(&mut self, client: &str, text: &str) {
+        let written = self.write(PieceKind::Job, text);
+        if self.job_clients.last().is_none_or(|(_, last)| last != client) {
+            self.job_clients.push((written.from, client.to_owned()));
+        }
+        self.show(written);
     }
 
     fn text(&self, written: &Written) -> Cow<'_, str> {
@@ -125,12 +151,15 @@ impl TerminalEntry {
 
     /// Shows a piece below this line, which is the newest.
     pub(crate) fn show(&mut self, written: Written) {
+        let last_client = self.order.last().and_then(|last| self.job_client(last));
+        let is_same_client = last_client == self.job_client(&written);
         match self.order.last_mut() {
             // Output that grows stays one piece.
             Some(last)
                 if (last.entry, last.kind, last.to)
                     == (written.entry, written.kind, written.from)
-                    && written.from < written.to =>
+                    && written.from < written.to
+                    && is_same_client =>
             {
                 last.to = written.to;
             }

@@ -274,7 +274,7 @@ impl Live {
         }
         match &running.job {
             None => self.close_entry(running.entry, output),
-            Some(job) => self.write_of_job(job, output),
+            Some(job) => self.write_of_job(&running.client, job, output),
         }
     }
 

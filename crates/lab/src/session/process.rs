@@ -390,7 +390,7 @@ impl Live {
                 self.write(running.entry, PieceKind::Error, &output.stderr);
             }
             Some(_) if running.is_detached() => {}
-            Some(job) => self.write_of_job(job, output),
+            Some(job) => self.write_of_job(&running.client, job, output),
         }
     }
 }

@@ -56,10 +56,12 @@ impl Live {
     }
 
     /// Writes a job's output, with its number before each line.
-    pub(super) fn write_of_job(&mut self, job: &Job, output: &Output) {
+    pub(super) fn write_of_job(&mut self, client: &ClientName, job: &Job, output: &Output) {
         let number = job.id.0;
         for line in output.stdout.lines().chain(output.stderr.lines()) {
-            self.write_last(PieceKind::Job, &format!("[{number}] {line}\n"));
+            if let Some(newest) = self.entries.last_mut().map(Arc::make_mut) {
+                newest.show_job(client.as_str(), &format!("[{number}] {line}\n"));
+            }
         }
     }
 
@@ -165,6 +167,20 @@ mod tests {
         session.interrupt();
         let text = shown(&session, from);
         assert!(text.ends_with("$ interrupt\nExit: (etcdctl watch name) [exit 130]\n"), "{text}");
+    }
+
+    #[test]
+    fn names_the_client_of_each_job() {
+        let mut session =
+            session("until leader\netcdctl watch a &\nclient b etcdctl watch a &\nadvance 1s");
+        session.apply("etcdctl put a 1").expect("a line");
+        advance(&mut session, 1_000_000);
+        let entries = session.terminal();
+        let pieces = entries.last().expect("the write").pieces(entries.iter());
+        let mut pieces: Vec<_> = pieces.map(|piece| (piece.client, piece.text)).collect();
+        pieces.sort();
+        let heard = |client| (Some(client), "[1] PUT\n[1] a\n[1] 1\n".into());
+        assert_eq!(pieces, [(None, "OK\n".into()), heard("a"), heard("b")]);
     }
 
     #[test]
