@@ -18,6 +18,8 @@ use sim::{
 const KEPT: usize = 200;
 /// Time after which etcd complains about its disk.
 const SLOW_SYNC: Micros = Micros(1_000_000);
+/// Time between two complaints about a peer that doesn't answer.
+const PROBE_INTERVAL: Micros = Micros(5_000_000);
 
 /// A line of a server's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,6 +74,8 @@ pub(crate) struct Journal {
     heartbeats: [Option<Micros>; NODES_MAX as usize],
     /// Whether each node has raised an alarm because its store is full.
     full: [bool; NODES_MAX as usize],
+    /// When each node last checked its peers.
+    probed: [Micros; NODES_MAX as usize],
 }
 
 impl Journal {
@@ -100,6 +104,13 @@ impl Journal {
             }
             if let Some(full) = self.full.get_mut(place) {
                 *full = told.alarm(cluster, *full);
+            }
+            if let Some(probed) = self.probed.get_mut(place)
+                && event.kind == EventKind::Tick
+                && event.at.0 >= probed.0 + PROBE_INTERVAL.0
+            {
+                *probed = event.at;
+                told.probe(cluster);
             }
         } else {
             told.started(cluster, event, &state);
@@ -169,6 +180,21 @@ impl Told {
             let message = "peer became inactive (message send to peer failed)";
             let at_other = Told { node: other, at: self.at, lines: Vec::new() };
             self.lines.extend(at_other.peer(self.node, "warn", message));
+        }
+    }
+
+    /// Names the members that don't answer. An answer needs both directions of a link.
+    fn probe(&mut self, cluster: &Cluster) {
+        let own = self.node;
+        let configuration = cluster.configuration();
+        for peer in configuration.voters.iter().chain(configuration.learners) {
+            if peer != own && others(cluster, own).all(|other| other != peer) {
+                let fields = vec![
+                    ("round-tripper-name", text("ROUND_TRIPPER_RAFT_MESSAGE")),
+                    ("remote-peer-id", text(id(peer))),
+                ];
+                self.server("warn", "prober detected unhealthy status", fields);
+            }
         }
     }
 
@@ -355,6 +381,17 @@ mod tests {
                     \"quota-size-bytes\":24000,\"error\":\"etcdserver: no space\"}";
         assert_eq!(log(setup, 2).matches(line).count(), 1, "{}", log(setup, 2));
         assert_eq!(log(setup, 1).matches(line).count(), 0);
+    }
+
+    #[test]
+    fn names_a_peer_that_does_not_answer() {
+        let named = |fault: &str, node: u8, peer: u8| {
+            let field = format!("\"remote-peer-id\":\"{}\"", id(NodeId(peer)));
+            log(&format!("until leader\n{fault}\nadvance 10s"), node).matches(&field).count()
+        };
+        let pairs = [(3, 1), (1, 3), (3, 2), (2, 1)];
+        assert_eq!(pairs.map(|(node, peer)| named("cut n1 -> n3", node, peer)), [2, 2, 0, 0]);
+        assert_eq!(named("crash n2", 1, 2), 2);
     }
 
     #[test]
