@@ -44,6 +44,12 @@ pub(crate) fn cargo(arguments: &str) -> Command {
     cargo
 }
 
+/// `cargo test` with these arguments. It selects all packages: another selection would change the
+/// features of dependencies, and build them again.
+pub(crate) fn cargo_test(arguments: &str) -> Command {
+    cargo(&format!("test --workspace --features xtask/pages {arguments}"))
+}
+
 /// The command as one would type it.
 pub(crate) fn typed(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, root, run};
+use crate::command::{ask, cargo, cargo_test, command, root, run};
 use crate::stages::Stage;
 use crate::tools;
 
@@ -105,7 +105,7 @@ fn fetched() -> Result<PathBuf> {
 pub(crate) fn differential(stage: &mut Stage, operations: u64) -> Result<()> {
     let [.., newest] = OTHERS;
     for etcd in [built(newest), folder()].into_iter().flatten() {
-        let mut test = cargo("test -p kv-core --test etcd_differential");
+        let mut test = cargo_test("--test etcd_differential");
         test.env("ETCD", etcd.join("etcd")).env("ETCD_OPERATIONS", operations.to_string());
         stage.count(&mut test, operations, "operations,")?;
     }
@@ -120,7 +120,7 @@ pub(crate) fn differential(stage: &mut Stage, operations: u64) -> Result<()> {
 /// They differ.
 pub(crate) fn transcripts(stage: &mut Stage, meanwhile: impl FnOnce() + Send) -> Result<()> {
     if let Some(etcd) = folder() {
-        let mut test = cargo("test -p lab --no-default-features --test real_etcd");
+        let mut test = cargo_test("--test real_etcd");
         stage.run(test.env("PATH", path_with(&etcd)?))?;
     }
     std::thread::scope(|scope| {
@@ -130,7 +130,7 @@ pub(crate) fn transcripts(stage: &mut Stage, meanwhile: impl FnOnce() + Send) ->
     // What readers of the lesson about real clusters copy runs on the newest.
     let [.., newest] = OTHERS;
     let Some(etcd) = built(newest) else { return Ok(()) };
-    let mut test = cargo("test -p widgets --test deploy_on_etcd");
+    let mut test = cargo_test("--test deploy_on_etcd");
     stage.run(test.env("PATH", path_with(&etcd)?))
 }
 
@@ -144,7 +144,7 @@ fn again(stage: &mut Stage, version: &str) -> Result<()> {
     let mut left = scripts(Some(version))?;
     for attempt in 1.. {
         record_all(left, version, &etcd, &recorded.join(version))?;
-        let mut test = cargo("test --quiet --test etcd -- the_simulator_prints");
+        let mut test = cargo_test("--quiet --test etcd -- the_simulator_prints");
         let failed_before = stage.failed;
         let outcome =
             stage.run(test.env("ETCD_RECORDINGS", &recorded).env("ETCD_VERSION", version));

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, root};
+use crate::command::{ask, cargo, cargo_test, command, root};
 use crate::page::{self, Profile};
 use crate::stages::{Stage, Stages};
 use crate::tools::{self, WASM};
@@ -28,7 +28,6 @@ pub(crate) fn check() -> ExitCode {
 /// Everything, or only the stages whose names begin with one of `only`.
 pub(crate) fn test(only: &[&str]) -> ExitCode {
     let mut stages = Stages::new(only);
-    stages.run("tools", 40, |_| tools::for_page(Profile::Release).map(drop));
     quick(&mut stages);
     stages.run("lessons", 5, |stage| stage.run(&mut cargo("run -q -p lab -- lessons check")));
     stages.run("convict", 5, convict);
@@ -42,6 +41,7 @@ pub(crate) fn test(only: &[&str]) -> ExitCode {
     });
     let hashes = root().join("target/raft-lab/hashes.txt");
     stages.run("determinism", 8, |_| determinism(SEEDS, &hashes));
+    stages.run("tools", 40, |_| tools::for_page(Profile::Release).map(drop));
     if !stages.run("page", 15, build_page) {
         stages.skip("browser", "no page");
         stages.skip("firefox", "no page");
@@ -57,7 +57,7 @@ pub(crate) fn test(only: &[&str]) -> ExitCode {
     stages.finish()
 }
 
-/// Builds with spare processor time what later stages need. They report the errors.
+/// Builds with spare processor time what later stages need, tools too. They report the errors.
 fn build_ahead() {
     for build in ["build --release --no-default-features -p lab", "xtask build"].map(cargo) {
         let _ = command("nice")
@@ -89,7 +89,7 @@ fn quick(stages: &mut Stages) {
     });
     stages.run("javascript", 6, browser::lint);
     stages.run("native", 20, |stage| {
-        let mut test = cargo("test --workspace --features xtask/pages --no-fail-fast");
+        let mut test = cargo_test("--no-fail-fast");
         // Real etcd has a stage of its own.
         stage.run(test.env("ETCD_OPERATIONS", "0"))
     });
