@@ -18,6 +18,12 @@ jobs:
         with:
           node-version: 22
       - run: cargo xtask build
+      - run: cargo xtask package
+      - run: |
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --generate-notes
+          gh release upload "$GITHUB_REF_NAME" target/raft-lab-*.tgz --clobber
+        env:
+          GH_TOKEN: ${{ github.token }}
       - uses: actions/upload-artifact@v4
         with:
           name: page
@@ -36,10 +42,6 @@ jobs:
           name: page
           path: target/raft-lab/page
       - run: cargo xtask archive
-      - shell: bash
-        run: gh release create "$GITHUB_REF_NAME" --generate-notes || true
-        env:
-          GH_TOKEN: ${{ github.token }}
       - shell: bash
         run: gh release upload "$GITHUB_REF_NAME" target/raft-lab-*.* --clobber
         env:
