@@ -34,6 +34,15 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
     let solved = own.filter(|goal| is_reached(&goal.id));
     let next = own.or_else(|| lesson.goals.iter().find(|goal| !is_reached(&goal.id)));
     let next = next.filter(|_| solved.is_none());
+    {
+        // The solved goal explains what happened.
+        let unfolded = unfolded.clone();
+        use_effect_with(solved.is_some(), move |is_solved| {
+            if *is_solved {
+                unfolded.set(true);
+            }
+        });
+    }
     let count = match own {
         Some(_) => None,
         None => Some(format!("{reached}/{}", lesson.goals.len())),
@@ -56,7 +65,46 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
             prose::show(&selector);
         }
     };
-    let piece = |piece: Inline<'_>| match piece {
+    html! {
+        <div class="goal-bar">
+            // With a key, the element is new for each goal, and its animation starts again.
+            <button
+                key={reached}
+                type="button"
+                class="current-goal"
+                data-moved={(reached > 0).then_some("")}
+                data-done={next.is_none().then_some("")}
+                aria-expanded={covered.then(|| is_unfolded.to_string())}
+                {onclick}
+            >
+                if let Some(count) = count {
+                    <span class="current-goal-count">{ count }</span>
+                }
+                <span>
+                    if solved.is_some() {
+                        { "Solved. " }
+                    }
+                    { for inline(text).map(piece) }
+                    if let Some(goal) = because {
+                        <small>{ for inline(&goal.because).map(piece) }</small>
+                    }
+                </span>
+            </button>
+            { solved.and_then(|goal| next_cluster(lesson, &goal.id)).unwrap_or_default() }
+        </div>
+    }
+}
+
+/// A link to the next goal that has a cluster of its own. A panel may cover the link in the text.
+fn next_cluster(lesson: &Lesson, solved: &str) -> Option<Html> {
+    let mut later = lesson.goals.iter().skip_while(|goal| goal.id != solved).skip(1);
+    let next = later.find(|goal| !goal.start.is_empty())?;
+    Some(html! { <a class="button" href={format!("#case={}", next.id)}>{ "Next cluster" }</a> })
+}
+
+/// A part of a goal's text.
+fn piece(piece: Inline<'_>) -> Html {
+    match piece {
         Inline::Text(text) => html! { { text } },
         Inline::Code(code) => {
             // A flag is never broken after its dashes.
@@ -75,31 +123,6 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
                 </code>
             }
         }
-    };
-    html! {
-        // With a key, the element is new for each goal, and its animation starts again.
-        <button
-            key={reached}
-            type="button"
-            class="current-goal"
-            data-moved={(reached > 0).then_some("")}
-            data-done={next.is_none().then_some("")}
-            aria-expanded={covered.then(|| is_unfolded.to_string())}
-            {onclick}
-        >
-            if let Some(count) = count {
-                <span class="current-goal-count">{ count }</span>
-            }
-            <span>
-                if solved.is_some() {
-                    { "Solved. " }
-                }
-                { for inline(text).map(piece) }
-                if let Some(goal) = because {
-                    <small>{ for inline(&goal.because).map(piece) }</small>
-                }
-            </span>
-        </button>
     }
 }
 

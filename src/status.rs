@@ -53,7 +53,7 @@ pub(crate) fn warnings(stage: &StageView, on_action: &Callback<Action>) -> Html 
         <>
             if let Some(violation) = &stage.violation {
                 <div class="banner" data-kind="violation" role="alert">
-                    <span>{ format!("Broken: {violation}.") }</span>
+                    <span>{ format!("Stopped: {violation}.") }</span>
                     <button
                         type="button"
                         class="link"

@@ -92,7 +92,32 @@ function playAddress(way) {
   const [lines, id] = [asked.get("run"), asked.get("case")];
   if (lines !== null) history.replaceState(null, "", location.pathname + location.search);
   else if (id === null) return;
-  const timer = setInterval(() => (lines === null ? play(way, id ?? "") : play("run", lines)) && clearInterval(timer), 100);
+  const timer = setInterval(() => {
+    if (!(lines === null ? play(way, id ?? "") : play("run", lines))) return;
+    clearInterval(timer);
+    if (id !== null) requestAnimationFrame(() => showGoal(id));
+  }, 100);
 }
+
+/**
+ * Scrolls to the goal whose cluster was opened, unless its link is in sight.
+ * @param {string} id
+ */
+function showGoal(id) {
+  const goal = document.querySelector(`[data-goal="${CSS.escape(id)}"]`);
+  const link = goal?.querySelector(".own-cluster a");
+  if (!goal || !(link instanceof HTMLElement)) return;
+  const bar = document.querySelector(".goal-bar");
+  // The lab must have its new size first. Drawing it can take several frames.
+  if (!bar || bar.querySelector("a")?.hash === `#case=${id}`) {
+    requestAnimationFrame(() => showGoal(id));
+    return;
+  }
+  const { x, y, width, height } = link.getBoundingClientRect();
+  if (document.elementFromPoint(x + width / 2, y + height / 2) !== link) goal.scrollIntoView({ behavior: "instant" });
+  // The link that had the focus may be gone.
+  if (document.activeElement === document.body) link.focus({ preventScroll: true });
+}
+
 playAddress("begin");
 addEventListener("hashchange", () => playAddress("case"));

@@ -58,8 +58,10 @@ pub(super) fn Clients(props: &ClientsProps) -> Html {
     let rows = requests.iter().take(options.requests_max);
     html! {
         <div class="scroll" tabindex="0" role="region" aria-label="Clients">
-            { writer }
-            { choices("Which requests", &FILTERS, options.only_unknown, &filter) }
+            <div class="clients-head">
+                { choices("Which requests", &FILTERS, options.only_unknown, &filter) }
+                { writer }
+            </div>
             { table(caption.to_owned(), &COLUMNS, rows.map(|it| row(it, on_action)).collect()) }
             if requests.is_empty() {
                 <p class="empty">{ "None." }</p>

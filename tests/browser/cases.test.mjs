@@ -25,6 +25,7 @@ describe("a covered cluster", { concurrency: 2 }, () => {
         assert.deepEqual(await faults(page), []);
         await learner.type("etcdctl --endpoints=n1,n2,n3 endpoint status");
         assert.match((await learner.lines()).at(-1).out, /etcdserver: no leader/);
+        assert.match((await learner.ask("journal n1")).out, /prober detected unhealthy status/);
         const { out } = await learner.ask("journal n3");
         assert.match(out, /"msg":"\w+ is starting a new election at term 1"/);
         // After a reload, the reader goes on.
@@ -36,6 +37,15 @@ describe("a covered cluster", { concurrency: 2 }, () => {
         await page.locator(".stage .node").first().waitFor();
         assert.equal(await cover(page).count(), 0);
         await until("the goal is reached", () => isReached(page, "old-values"));
+        await page.getByRole("link", { name: "Next cluster" }).click();
+        await cover(page).waitFor();
+        assert.match(await page.locator(".current-goal").innerText(), /a new leader all the time/);
+        const link = page.locator('[data-goal="new-leaders"] a:focus');
+        const isInSight = (link) => {
+          const { x, y } = link.getBoundingClientRect();
+          return document.elementFromPoint(x + 10, y + 10) === link;
+        };
+        await until("the text shows the next goal", () => link.evaluate(isInSight));
       }));
   }
 
@@ -80,7 +90,7 @@ describe("a scored goal", { concurrency: 2 }, () => {
       const solve = async (lines) => {
         await until("a new cluster", async () => (await learner.lines()).length === 0);
         for (const line of lines) await learner.enter(line);
-        await page.getByText(/^Broken: election-safety/).waitFor();
+        await page.getByText(/^Stopped: election-safety broken/).waitFor();
       };
       await solve(["isolate n1", "etcdctl --endpoints=n1 put a b &", "advance 4s", "heal", "advance 1s"]);
       await until("the score", async () => (await score.innerText()) === "Your best: 3 lines. It can be done in 2.");

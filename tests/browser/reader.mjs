@@ -40,9 +40,10 @@ export class Reader {
     });
   }
 
-  /// Opens the cluster of a goal's own, by the link in its text.
+  /// Opens the cluster of a goal's own, by the link beside the solved goal or by the one in its text.
   async opens(goal) {
-    await goal.locator("a[href^='#case=']").click();
+    const next = this.page.getByRole("link", { name: "Next cluster" });
+    await ((await next.count()) > 0 ? next : goal.locator("a[href^='#case=']")).click();
     await until("its cluster is there", async () => (await this.learner.lines()).length === 0);
   }
 
