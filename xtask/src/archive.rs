@@ -8,8 +8,8 @@ use anyhow::{Context, Result, bail};
 use crate::command::{ask, cargo, command, root, run};
 use crate::package::copy;
 
-/// Texts that come with the program.
-const TEXTS: [&str; 3] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
+/// The project's own README is for people with its source.
+const README: &str = include_str!("archive-readme.txt");
 
 /// Packs `lab` for this machine, with the page that `cargo xtask build` left, into
 /// `target/raft-lab-MACHINE.tar.gz`, or `.zip` on Windows.
@@ -34,10 +34,10 @@ pub(crate) fn archive() -> Result<()> {
     copy(&root().join("lessons"), &folder.join("lessons"))?;
     copy(&root().join("docs"), &folder.join("docs"))?;
     fs::remove_dir_all(folder.join("docs/screens"))?;
-    for text in TEXTS {
-        let source = root().join(text);
-        fs::copy(&source, folder.join(source.file_name().context("a file has a name")?))?;
+    for licence in ["LICENSE-APACHE", "LICENSE-MIT"] {
+        fs::copy(root().join(licence), folder.join(licence))?;
     }
+    fs::write(folder.join("README.md"), README)?;
     let lab = format!("lab{}", std::env::consts::EXE_SUFFIX);
     fs::copy(target.join("release").join(&lab), folder.join(&lab))?;
     let file = target.join(format!("{name}.{}", if cfg!(windows) { "zip" } else { "tar.gz" }));

@@ -36,7 +36,8 @@ pub(crate) fn package() -> Result<()> {
     for licence in ["LICENSE-APACHE", "LICENSE-MIT"] {
         fs::copy(root().join(licence), folder.join(licence))?;
     }
-    fs::write(folder.join("README.md"), README)?;
+    // MkDocs would take a README.md for a second index.html.
+    fs::write(folder.join("README"), README)?;
     fs::write(folder.join("package.json"), manifest(env!("CARGO_PKG_VERSION")))?;
     run(command(if cfg!(windows) { "npm.cmd" } else { "npm" })
         .args(["pack", "--silent", "--pack-destination"])
