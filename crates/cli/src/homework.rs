@@ -40,7 +40,7 @@ pub fn verify(
     if let Some(id) = options.only.iter().find(|id| !course.iter().any(|it| it.id == **id)) {
         let known: Vec<&str> = course.iter().map(|lesson| lesson.id.as_str()).collect();
         return Err(io::Error::other(format!(
-            "there is no lesson {id}; the course has {}",
+            "there is no lesson {id}; the course has {}. For another course, add --folder",
             known.join(", ")
         )));
     }

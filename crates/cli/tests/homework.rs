@@ -87,12 +87,21 @@ fn fails_forged_work_and_marks_copies() {
     let rows: Vec<_> =
         rows.map(|row| [row[0], row[2], row[5].split(' ').next().unwrap()]).collect();
     let expected = [
-        ["Ann", "verified", "Bob"],
-        ["Bob", "verified", "Ann"],
+        ["Ann", "review", "Bob"],
+        ["Bob", "review", "Ann"],
         ["Cy", "verified", ""],
         ["Dan", "failed", ""],
     ];
     assert_eq!(rows, expected);
+    assert!(!report.contains("chance"), "{report}");
+}
+
+#[test]
+fn says_that_one_equal_line_may_be_chance() {
+    let mut runs = solve(course().iter().find(|it| it.id == "what-is-wrong").unwrap(), "");
+    runs.retain(|run| run["goal"] == "old-values");
+    let (_, report, _) = verify("chance", &[work("Ann", &runs), work("Eve", &runs)]);
+    assert!(report.contains("Ann (1 of 1 run; one line, so it may be chance)"), "{report}");
 }
 
 #[test]

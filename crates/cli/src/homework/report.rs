@@ -48,10 +48,16 @@ impl<'a> Class<'a> {
             others.extend(owners.filter(|other| *other != place).take(TWINS_MAX));
         }
         let twin = |other: usize| {
-            let owners = runs(sheet).map(|(goal, run)| &self.owners[&(goal, run.trace_hash)]);
-            let same = owners.filter(|owners| owners.binary_search(&other).is_ok()).count();
+            let same = runs(sheet).filter(|(goal, run)| {
+                self.owners[&(*goal, run.trace_hash)].binary_search(&other).is_ok()
+            });
+            let lines: Vec<usize> = same.map(|(_, run)| run.lines).collect();
+            let same = lines.len();
+            // In a class, two people can well type one line at the same event.
+            let doubt =
+                if matches!(lines[..], [0 | 1]) { "; one line, so it may be chance" } else { "" };
             let all = count(runs(sheet).count(), "run");
-            format!("{} ({same} of {all})", plain(&self.sheets[other].name))
+            format!("{} ({same} of {all}{doubt})", plain(&self.sheets[other].name))
         };
         others.into_iter().map(twin).collect::<Vec<_>>().join(", ")
     }
@@ -110,13 +116,21 @@ impl<'a> Class<'a> {
             let remarks = runs(sheet).flat_map(|((lesson, goal), run)| {
                 run.remarks.iter().map(move |remark| format!("{lesson}/{goal}: {remark}"))
             });
+            let (twins, mut remarks) = (self.twins(place), remarks.peekable());
+            let result = if sheet.has_failed() {
+                "failed"
+            } else if twins.is_empty() && remarks.peek().is_none() {
+                "verified"
+            } else {
+                "review"
+            };
             let mut row = vec![
                 plain(&sheet.name),
                 plain(&sheet.file),
-                if sheet.has_failed() { "failed" } else { "verified" }.to_owned(),
+                result.to_owned(),
                 self.score(sheet).to_string(),
                 self.goals().count().to_string(),
-                self.twins(place),
+                twins,
                 failures(sheet).chain(remarks).collect::<Vec<_>>().join(" | "),
             ];
             for (lesson, goal) in self.goals() {
