@@ -82,8 +82,9 @@ impl Command {
                 let made = lessons::new_lesson(&folder, &slug)?;
                 writeln!(
                     said,
-                    "{}: edit lesson.toml and en.md, then check {slug}",
-                    made.display()
+                    "{}: edit lesson.toml and en.md, then run `lab lessons check {slug} --folder {}`",
+                    made.display(),
+                    folder.display()
                 )?;
             }
             Command::Pack { slug, folder, link } => {

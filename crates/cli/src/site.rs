@@ -118,6 +118,9 @@ fn read_checked(folder: &Path, said: &mut impl Write) -> io::Result<Option<Conte
         Err(errors) => (errors, None),
     };
     errors.iter().try_for_each(|error| writeln!(said, "{error}"))?;
+    for warning in content.iter().flat_map(Content::lessons).flat_map(lessons::warnings) {
+        writeln!(said, "{warning}")?;
+    }
     Ok(content.filter(|_| errors.is_empty()))
 }
 

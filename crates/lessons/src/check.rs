@@ -53,11 +53,12 @@ pub fn warnings(lesson: &Lesson) -> Vec<LessonError> {
     let warning = |slip: &LessonError| {
         LessonError::new(&slip.file, slip.line, format!("warning: {}", slip.message))
     };
-    let mut found: Vec<LessonError> = lesson.slips.iter().map(warning).collect();
+    let mut found: Vec<LessonError> =
+        lesson.slips.iter().chain(&lesson.advice).map(warning).collect();
     let questions = lesson.data.predictions.len() - lesson.predicted;
     if questions < QUESTIONS_LEAST {
         let message = format!(
-            "warning: a lesson has at least {QUESTIONS_LEAST} `[[questions]]` after its goals, placed \
+            "warning: a good lesson has {QUESTIONS_LEAST} `[[questions]]` after its goals, placed \
              by `check ID`; this one has {questions}"
         );
         found.push(LessonError::new(&lesson.manifest_file, 1, message));

@@ -45,6 +45,8 @@ pub(super) struct Rendered {
     /// Visible text and widgets, to estimate the duration.
     pub(super) reading: Reading,
     pub(super) errors: Vec<LessonError>,
+    /// See [`Lesson::advice`].
+    pub(super) advice: Vec<LessonError>,
     /// See [`Lesson::slips`].
     pub(super) slips: Vec<LessonError>,
 }
@@ -165,6 +167,7 @@ impl<'a> Renderer<'a> {
                 reading: Reading::default(),
                 errors: Vec::new(),
                 slips: Vec::new(),
+                advice: Vec::new(),
             },
             placed: Placed::default(),
             anchors: BTreeSet::new(),
@@ -182,6 +185,11 @@ impl<'a> Renderer<'a> {
     fn error(&mut self, byte: usize, message: impl Into<String>) {
         let line = self.first_line + line_at(self.prose, byte) - 1;
         self.rendered.errors.push(LessonError::new(self.file, line, message));
+    }
+
+    fn advise(&mut self, byte: usize, message: impl Into<String>) {
+        let line = self.first_line + line_at(self.prose, byte) - 1;
+        self.rendered.advice.push(LessonError::new(self.file, line, message));
     }
 
     fn slip(&mut self, byte: usize, message: impl Into<String>) {

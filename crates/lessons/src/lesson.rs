@@ -42,6 +42,8 @@ pub struct Lesson {
     pub(super) format: u32,
     /// Slips that format 1 tolerates. In later formats they are errors.
     pub(super) slips: Vec<LessonError>,
+    /// Advice on its style, which an author may ignore.
+    pub(super) advice: Vec<LessonError>,
     /// Text as HTML.
     pub(super) body: String,
     /// Pictures in the text.

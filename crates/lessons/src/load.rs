@@ -42,6 +42,7 @@ impl Draft {
         if lesson.format > 1 {
             errors.append(&mut lesson.slips);
         }
+        lesson.advice = rendered.advice;
         lesson.body = rendered.html;
         lesson.blocks = rendered.blocks;
         lesson.files = rendered.files;
@@ -73,7 +74,7 @@ pub fn load_all(dir: &Path) -> Result<Vec<Lesson>, Vec<LessonError>> {
         let minutes_line = draft.minutes_line;
         let (mut lesson, reading) = draft.render(&names, &mut errors);
         if let Some(wrong) = wrong_minutes(&lesson.data, reading, &course) {
-            errors.push(LessonError::new(&lesson.manifest_file, minutes_line, wrong));
+            lesson.advice.push(LessonError::new(&lesson.manifest_file, minutes_line, wrong));
         }
         let part = course.parts.iter().find(|part| *part.first.get_ref() == lesson.data.id);
         lesson.part = part.map(|part| part.title.clone());
@@ -261,6 +262,7 @@ impl ManifestReader<'_> {
             part: None,
             format: *manifest.format.get_ref(),
             slips: self.slips,
+            advice: Vec::new(),
             body: String::new(),
             files: Vec::new(),
         }
@@ -334,8 +336,8 @@ impl ManifestReader<'_> {
     }
 
     fn check_goals(&mut self, manifest: &Manifest) {
-        if manifest.goals.len() < 2 {
-            self.error(manifest.id.span().start, "a lesson has at least two goals");
+        if manifest.goals.is_empty() {
+            self.error(manifest.id.span().start, "a lesson has at least one goal");
         }
         let first_has_start = manifest.goals.first().map(|goal| goal.get_ref().start.is_some());
         let mut seen = BTreeSet::new();

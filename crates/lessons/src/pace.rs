@@ -38,7 +38,7 @@ pub(super) fn words(text: &str) -> u64 {
     text.split_whitespace().count() as u64
 }
 
-/// Error if the estimate differs too much from the manifest.
+/// Advice if the estimate differs too much from the manifest.
 pub(super) fn wrong_minutes(data: &LessonData, prose: Reading, course: &Course) -> Option<String> {
     let choices = data.predictions.iter().map(|choice| {
         let options: u64 = choice.options.iter().map(|option| words(option)).sum();
@@ -54,8 +54,8 @@ pub(super) fn wrong_minutes(data: &LessonData, prose: Reading, course: &Course) 
     let about = (seconds + 30) / 60;
     (about.abs_diff(data.minutes.into()) > TOLERANCE).then(|| {
         format!(
-            "it takes about {about} minutes, not {}: {read} words to read, {} of listings, {} goals; \
-             a section that is to be looked up has `{{.more}}` behind its heading and is not counted",
+            "write `minutes = {about}`, not {} (words to read: {read}, in listings: {}, goals: {}); \
+             a section with `{{.more}}` after its heading isn't counted",
             data.minutes,
             prose.listed,
             data.goals.len()

@@ -318,8 +318,9 @@ impl Lesson {
     pub fn foot_html(&self) -> String {
         // On small screens only screen readers get the title, so the links keep their places.
         let way = |class: &str, rel: &str, id: &str, title: &str| {
-            let (title, word) =
-                (escape(title), if class == "back" { "Back" } else { "Next lesson" });
+            let title = escape(title);
+            let onward = if self.data.next.is_some() { "Next lesson" } else { "Finish" };
+            let word = if class == "back" { "Back" } else { onward };
             format!(
                 "<a class=\"{class}\"{rel} href=\"{id}.html\" title=\"{title}\">\
                  <span class=\"way\">{word}</span> <span class=\"to\">{title}</span></a>\n"

@@ -233,7 +233,6 @@ fn reports_errors_in_the_manifest_with_their_lines() {
         "lesson.toml:43: the answer is the number of an option",
     );
     check_error("`etcdctl put`", "`etcdctl put", "lesson.toml:17: a backtick is not closed");
-    check_error("minutes = 3", "minutes = 9", "lesson.toml:5: it takes about 3 minutes, not 9");
 }
 
 #[test]
@@ -267,7 +266,6 @@ fn reports_errors_in_the_text_with_their_lines() {
     check_error("```goals\n", twice, "en.md:19: the goal crash is placed once");
     check_error("```goals\n", "```goals\n```\n\n```goals\n", "en.md:19: the goals are placed once");
     check_error("predict how", "predict why", "en.md:13: lesson.toml has no prediction `why`");
-    check_error("- Three\n", "", "en.md:33: what to remember is a list of three lines, not 2");
     let quorum = |inside: &str| format!("```widget quorum-table\n{inside}```\n\n```goals\n");
     check_error(
         "```goals\n",
@@ -324,9 +322,36 @@ fn warns_about_a_missing_final_check() {
     let mut out = Vec::new();
     assert!(check_command(&folder.0, &[], &mut out).unwrap());
     let out = String::from_utf8(out).unwrap();
-    let warning = "01-first/lesson.toml:1: warning: a lesson has at least 2 `[[questions]]` after its \
+    let warning = "01-first/lesson.toml:1: warning: a good lesson has 2 `[[questions]]` after its \
                    goals, placed by `check ID`; this one has 1\n";
     assert!(out.contains(warning), "{out}");
+}
+
+#[test]
+fn only_warns_about_style() {
+    let summary = &PROSE[PROSE.find("```remember").unwrap()..];
+    let later_goals = MANIFEST.find("[[goals]]\nid = \"crash\"").unwrap()
+        ..MANIFEST.find("[[predictions]]").unwrap();
+    for (from, to, expected) in [
+        ("minutes = 3", "minutes = 9", "lesson.toml:5: warning: write `minutes = 3`, not 9"),
+        ("- Three\n", "", "en.md:33: warning: readers remember three lines best"),
+        (summary, "", "en.md:1: warning: a summary helps"),
+        (&MANIFEST[later_goals], "", "01-first: 1 goal,"),
+    ] {
+        let folder = Folder::with(&MANIFEST.replace(from, to), &PROSE.replace(from, to));
+        let mut out = Vec::new();
+        let passes = check_command(&folder.0, &[], &mut out).unwrap();
+        let out = String::from_utf8(out).unwrap();
+        assert!(passes && out.contains(expected), "{out}");
+    }
+}
+
+#[test]
+fn our_own_lessons_follow_all_advice() {
+    for lesson in load_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons")).unwrap() {
+        assert_eq!(crate::warnings(&lesson), []);
+        assert!(lesson.data.goals.len() >= 2, "{}", lesson.folder);
+    }
 }
 
 #[test]
@@ -401,9 +426,10 @@ fn folds_reference_sections_and_skips_their_reading_time() {
             format!("## Every flag {class}\n\n{long}\n\n### One\n\nLast.\n\n## What then?");
         Folder::with(MANIFEST, &PROSE.replace("## What then?", &section))
     };
-    let errors = load_all(&more("").0).unwrap_err();
-    assert!(errors.iter().any(|error| error.message.contains("about 8 minutes")), "{errors:?}");
+    let warnings = crate::warnings(&load_all(&more("").0).unwrap()[0]);
+    assert!(warnings[0].message.contains("`minutes = 8`"), "{warnings:?}");
     let lessons = load_all(&more("{.more}").0).unwrap();
+    assert_eq!(crate::warnings(&lessons[0]), []);
     let html = lessons.first().unwrap().html();
     let opened =
         "<details class=\"more\"><summary>\n<h2 id=\"every-flag\">Every flag</h2>\n</summary><div>";

@@ -202,7 +202,7 @@ impl Renderer<'_> {
             .filter(|event| matches!(event, Event::Start(Tag::Item)))
             .count();
         if items != 3 {
-            self.error(byte, format!("what to remember is a list of three lines, not {items}"));
+            self.advise(byte, format!("readers remember three lines best; this list has {items}"));
         }
         let first_line = self.first_line + line_at(self.prose, byte);
         let list = self.inner(text, first_line);
@@ -222,7 +222,7 @@ impl Renderer<'_> {
             self.error(0, format!("the goal {id} is placed nowhere: write a block `goals {id}`"));
         }
         if !self.placed.remember {
-            self.error(0, "a lesson ends with what to remember: a fenced block `remember`");
+            self.advise(0, "a summary helps readers: end with three lines in a block `remember`");
         }
         let (predictions, questions) = choices(self.lesson);
         for prediction in predictions {

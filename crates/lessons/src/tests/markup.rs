@@ -148,8 +148,10 @@ fn shows_other_markup_that_authors_expect() {
 #[test]
 fn counts_the_words_of_captions_and_footnotes() {
     let long = "word ".repeat(900);
-    check_error(&format!("![Rings](rings.svg \"{long}\")"), "it takes about 7 minutes");
-    check_error(&format!("A[^a].\n\n[^a]: {long}"), "it takes about 7 minutes");
+    for text in [format!("![Rings](rings.svg \"{long}\")"), format!("A[^a].\n\n[^a]: {long}")] {
+        let warnings = crate::warnings(&load(&text).unwrap());
+        assert!(warnings[0].message.contains("`minutes = 7`"), "{warnings:?}");
+    }
 }
 
 #[test]
