@@ -260,10 +260,11 @@ impl Live {
             None => process.program.on(happened, here),
         };
         let (mut output, mut ended) = (std::mem::take(&mut effects.output), effects.ended);
+        let mut earlier = Output::default();
         if let Some(rounds) = &mut process.rounds {
             let next = if ended { rounds.end(here.now) } else { None };
             let next = next.filter(|_| !process.interrupted);
-            output = rounds.sum_up(output, ended, next.is_none());
+            [earlier, output] = rounds.sum_up(output, ended, next.is_none());
             if next.is_some() {
                 // Its calls are over, and the next round has a turn of its own.
                 effects.wake_at = next;
@@ -272,6 +273,7 @@ impl Live {
         }
         let events = self.carry_out(effects, process, &running.client, begins);
         let status = if process.interrupted { exit::SIGNAL } else { output.exit };
+        self.write_of(&running, &earlier);
         self.write_of(&running, &output);
         self.remark_on(&running, begins, outcome.as_ref());
         if !ended {

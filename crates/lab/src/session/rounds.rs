@@ -72,22 +72,24 @@ impl Rounds {
     }
 
     /// Takes what the command says, and returns what to print: the answer of a round once it has
-    /// ended, unless it is that of the round before.
-    pub(super) fn sum_up(&mut self, output: Output, ended: bool, is_last: bool) -> Output {
+    /// ended, unless it is that of the round before. How often that one came is printed first, by
+    /// itself: within one output, errors come last.
+    pub(super) fn sum_up(&mut self, output: Output, ended: bool, is_last: bool) -> [Output; 2] {
         self.said.stdout.push_str(&output.stdout);
         self.said.stderr.push_str(&output.stderr);
         self.said.exit = output.exit;
         if !ended {
-            return Output::default();
+            return Default::default();
         }
         let said = std::mem::take(&mut self.said);
         let exit = said.exit;
         let mut printed = Output { exit, ..Output::default() };
+        let mut earlier = Output::default();
         match &mut self.last {
             Some((last, same)) if *last == said => *same += 1,
             _ => {
                 let before = self.last.replace((said.clone(), 0));
-                count(before.as_ref(), &mut printed);
+                count(before.as_ref(), &mut earlier);
                 printed.stdout.push_str(&said.stdout);
                 printed.stderr.push_str(&said.stderr);
             }
@@ -95,7 +97,7 @@ impl Rounds {
         if is_last {
             count(self.last.as_ref(), &mut printed);
         }
-        printed
+        [earlier, printed]
     }
 }
 
@@ -107,7 +109,9 @@ fn count(last: Option<&(Output, u32)>, printed: &mut Output) {
         _ => return,
     };
     let place = if said.stderr.is_empty() { &mut printed.stdout } else { &mut printed.stderr };
-    place.push_str(&format!("… the same {times}\n"));
+    // The answer of a job may be far above.
+    let answer = if said.stdout == "OK\n" && said.stderr.is_empty() { "OK" } else { "the same" };
+    place.push_str(&format!("… {answer} {times}\n"));
 }
 
 #[cfg(test)]
@@ -131,7 +135,7 @@ mod tests {
     #[test]
     fn repeats_a_command_with_its_number() {
         let session = run("repeat 57 etcdctl put counter $i\netcdctl get counter");
-        assert_eq!(said(&session), ["OK\n… the same 56 more times\n", "counter\n57\n"]);
+        assert_eq!(said(&session), ["OK\n… OK 56 more times\n", "counter\n57\n"]);
         assert_eq!(session.recorded_lines(), 3, "one line, however often it ran");
         let again = Session::restore(Opening::default(), &session.saved()).expect("as saved");
         assert_eq!(again.cluster().trace_hash(), session.cluster().trace_hash());
@@ -142,6 +146,14 @@ mod tests {
         let session = run("etcdctl put a 1\nrepeat 3 etcdctl get a --rev=$i");
         let future = "Error: etcdserver: mvcc: required revision is a future revision\n";
         assert_eq!(said(&session)[1], ["a\n1\n", future].concat());
+    }
+
+    #[test]
+    fn counts_errors_before_the_next_answer() {
+        let session = run("client w repeat 4 every 1s etcdctl compaction 2 &\nadvance 2500ms\n\
+                           etcdctl put a 1\nadvance 2s");
+        let last = session.terminal().last().expect("a line");
+        assert_eq!(last.jobs, "[1] … the same 2 more times\n[1] compacted revision 2\n");
     }
 
     #[test]
