@@ -80,9 +80,8 @@ const COLUMNS: [&str; 5] = ["client", "asked", "at", "took", "the client knows"]
 
 fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
     // The accessible name starts with the visible text.
-    let jump = |event: u64, at_micros: u64, what: &str| {
-        let at = words::seconds(at_micros);
-        let name = format!("{at}, {what} {}: to event {}", request.request, words::count(event));
+    let jump = |event: u64, time: String, what: &str| {
+        let name = format!("{time}, {what} {}: to event {}", request.request, words::count(event));
         html! {
             <button
                 type="button"
@@ -90,10 +89,11 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
                 aria-label={name}
                 onclick={on_action.reform(move |_| Action::Seek(event))}
             >
-                { at }
+                { time }
             </button>
         }
     };
+    let took = |end_micros: u64| words::span(end_micros.saturating_sub(request.at_micros));
     let mut answer = words::cut(&request.answer, 120);
     if let Some(revision) = request.revision {
         answer.push_str(&format!(", revision {revision}"));
@@ -107,11 +107,10 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
                 }
             </th>
             <td><code><bdi>{ words::cut(&request.request, 80) }</bdi></code></td>
-            <td>{ jump(request.seq, request.at_micros, "the client asks") }</td>
+            <td>{ jump(request.seq, words::seconds(request.at_micros), "the client asks") }</td>
             <td>
                 if let Some((event, at_micros)) = request.ended {
-                    { words::span(at_micros.saturating_sub(request.at_micros)) }
-                    { jump(event, at_micros, "the end of") }
+                    { jump(event, took(at_micros), "the end of") }
                 }
             </td>
             <td data-knows={words::knows(request.knows)}>

@@ -54,6 +54,10 @@ pub(crate) fn known(cluster: &Cluster, call: CallId) -> (Knows, String, Option<N
             let node = under_way.and_then(|live| live.node().or(live.endpoints.first().copied()));
             (Knows::Waiting, String::new(), node)
         }
+        Some(Outcome::Ok { node, response: Response::Watch(last), .. }) if last.canceled => {
+            let why = if last.compact_revision.0 > 0 { "compacted" } else { "canceled" };
+            (Knows::Failed, why.to_owned(), Some(*node))
+        }
         Some(Outcome::Ok { node, response, .. }) => {
             (Knows::Acknowledged, in_few_words(response), Some(*node))
         }
@@ -202,6 +206,14 @@ mod tests {
 
     fn session(setup: &str) -> Session {
         Session::new(Opening { setup: setup.to_owned(), ..Opening::default() }).expect("good")
+    }
+
+    #[test]
+    fn a_watch_from_a_compacted_revision_has_failed() {
+        let script = "until leader\nrepeat 3 etcdctl put a 1\netcdctl compaction 4\n\
+                      etcdctl watch a --rev=2";
+        let watch = session(script).requests(1, false).remove(0);
+        assert_eq!((watch.knows, watch.answer.as_str()), (Knows::Failed, "compacted"));
     }
 
     #[test]
