@@ -189,10 +189,16 @@ impl Told {
         let configuration = cluster.configuration();
         for peer in configuration.voters.iter().chain(configuration.learners) {
             if peer != own && others(cluster, own).all(|other| other != peer) {
-                let fields = vec![
+                let is_cut = cluster.link(own, peer).cut || cluster.link(peer, own).cut;
+                let mut fields = vec![
                     ("round-tripper-name", text("ROUND_TRIPPER_RAFT_MESSAGE")),
                     ("remote-peer-id", text(id(peer))),
                 ];
+                // A paused server accepts connections, and etcd then names no error.
+                if is_cut || cluster.node(peer).member().is_none() {
+                    let why = if is_cut { "i/o timeout" } else { "connect: connection refused" };
+                    fields.push(("error", text(format!("dial tcp {peer}:2380: {why}"))));
+                }
                 self.server("warn", "prober detected unhealthy status", fields);
             }
         }
@@ -211,7 +217,7 @@ impl Told {
             self.raft(format_args!("{own} is starting a new election at term {term}"));
             self.raft(format_args!("{own} became pre-candidate at term {term}"));
         }
-        if asks(MessageKind::RequestVote).next().is_some() {
+        if role(state, RoleKind::Candidate) && state.term > before.term {
             self.raft(format_args!("{own} became candidate at term {term}"));
         }
         for sent in &event.sent {
@@ -392,6 +398,11 @@ mod tests {
         let pairs = [(3, 1), (1, 3), (3, 2), (2, 1)];
         assert_eq!(pairs.map(|(node, peer)| named("cut n1 -> n3", node, peer)), [2, 2, 0, 0]);
         assert_eq!(named("crash n2", 1, 2), 2);
+        let told = log("until leader\ncrash n2\ncut n1 n3\nadvance 6s", 1);
+        assert!(told.contains("n2:2380: connect: connection refused"), "{told}");
+        assert!(told.contains("n3:2380: i/o timeout"), "{told}");
+        let unstarted = "advance 6s\netcdctl member add n4 --peer-urls=http://n4:2380";
+        assert_eq!(named(unstarted, 1, 4), 2);
     }
 
     #[test]
