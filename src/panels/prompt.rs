@@ -30,13 +30,11 @@ pub(super) struct PromptProps {
     pub(super) on_clear: Callback<()>,
     /// Copies the terminal's text. The callback gets whether that worked.
     pub(super) on_copy: Callback<Callback<bool>>,
-    /// Called when the field may have changed its height.
-    pub(super) on_resize: Callback<()>,
 }
 
 #[component]
 pub(super) fn Prompt(props: &PromptProps) -> Html {
-    let PromptProps { busy, reads_input, on_action, on_clear, on_copy, on_resize, .. } = props;
+    let PromptProps { busy, reads_input, on_action, on_clear, on_copy, .. } = props;
     let typing = use_state(Typing::default);
     // The newest state: a key may be pressed before the one before it is drawn.
     let newest = use_mut_ref(Typing::default);
@@ -88,10 +86,9 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
     let placeholder = placeholder.to_owned();
     {
         // An empty field is as high as its placeholder.
-        let (area, on_resize) = (area.clone(), on_resize.clone());
+        let area = area.clone();
         use_effect_with((typing.text.clone(), placeholder.clone()), move |_| {
             field::fit_height(&area);
-            on_resize.emit(());
         });
     }
     html! {

@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::prompt::Prompt;
 use super::typing::history;
 use crate::action::Action;
+use crate::platform::observe::SizeWatch;
 use crate::platform::{dom, prose, share};
 use crate::words;
 
@@ -47,6 +48,34 @@ fn hidden_count(entries: &[&TerminalEntry], waiting: usize, first: &mut u64) -> 
     entries.partition_point(|it| it.id < *first).max(entries.len().saturating_sub(ENTRIES_MAX))
 }
 
+/// Keeps the end of the screen in sight when its content or size changes, until the reader scrolls
+/// up. Returns the screen's listener for scrolling.
+#[hook]
+fn use_following<T: PartialEq + 'static>(screen: NodeRef, content: T) -> Callback<Event> {
+    let follows = use_mut_ref(|| true);
+    let last_top = use_mut_ref(|| 0);
+    let follow = {
+        let (screen, follows) = (screen.clone(), follows.clone());
+        move || {
+            // Text that is being selected must not move.
+            if *follows.borrow() && !dom::has_selection() {
+                dom::scroll_to_end(&screen);
+            }
+        }
+    };
+    let on_resize = follow.clone();
+    use_effect_with(content, move |_| follow());
+    use_effect_with(screen.clone(), move |screen| {
+        let watch = screen.cast().and_then(|screen| SizeWatch::new(&screen, move |_| on_resize()));
+        move || drop(watch)
+    });
+    Callback::from(move |_| {
+        let top = dom::scroll_top(&screen);
+        let went_up = top < last_top.replace(top);
+        follows.replace_with(|follows| dom::at_end(&screen) || (*follows && !went_up));
+    })
+}
+
 #[component]
 pub(super) fn Terminal(props: &TerminalProps) -> Html {
     let TerminalProps { entries, waiting, busy, reads_input, to_type, on_action, .. } = props;
@@ -54,31 +83,7 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
     let cleared = use_state(|| None::<u64>);
     let first_shown = use_mut_ref(|| 0);
     let screen = use_node_ref();
-    // Whether the screen follows new output: it does until the reader scrolls up.
-    let follows = use_mut_ref(|| true);
-    {
-        let (screen, follows) = (screen.clone(), follows.clone());
-        use_effect_with((entries.clone(), waiting.clone()), move |_| {
-            // Text that is being selected must not move.
-            if *follows.borrow() && !dom::has_selection() {
-                dom::scroll_to_end(&screen);
-            }
-        });
-    }
-    let onscroll = {
-        let (screen, follows) = (screen.clone(), follows.clone());
-        move |_| {
-            follows.replace(dom::at_end(&screen));
-        }
-    };
-    let on_resize = {
-        let screen = screen.clone();
-        move |()| {
-            if *follows.borrow() {
-                dom::scroll_to_end(&screen);
-            }
-        }
-    };
+    let onscroll = use_following(screen.clone(), (entries.clone(), waiting.clone()));
     let on_clear = {
         let (cleared, last) = (cleared.clone(), entries.last().map(|entry| entry.id));
         move |()| cleared.set(last)
@@ -158,7 +163,6 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                 {on_action}
                 {on_clear}
                 {on_copy}
-                {on_resize}
             />
         </div>
     }

@@ -268,6 +268,11 @@ pub(crate) fn reveal(id: &str) {
     row.set_scroll_left(row.scroll_left() + (before + after) as i32);
 }
 
+/// Pixels by which an element is scrolled down.
+pub(crate) fn scroll_top(node: &NodeRef) -> i32 {
+    node.cast::<Element>().map_or(0, |element| element.scroll_top())
+}
+
 /// Whether an element is scrolled (almost) to its end.
 pub(crate) fn at_end(node: &NodeRef) -> bool {
     node.cast::<Element>().is_none_or(|element| {
