@@ -338,11 +338,16 @@ impl Component for App {
                 dom::soon(move || link.send_message(Msg::Build));
             }
         }
-        if let (None, Some(host)) = (&self.watches.size, self.stage_host.cast()) {
+        // A picture that was covered comes back as new elements.
+        if let Some(host) = self.stage_host.cast()
+            && self.watches.size.as_ref().is_none_or(|watch| watch.element != host)
+        {
             let resized = link.callback(Msg::Resized);
             self.watches.size = SizeWatch::new(&host, move |size| resized.emit(size));
         }
-        if let (None, Some(card)) = (&self.watches.sight, self.card.cast()) {
+        if let Some(card) = self.card.cast()
+            && self.watches.sight.as_ref().is_none_or(|watch| watch.element != card)
+        {
             let in_sight = link.callback(Msg::InSight);
             self.watches.sight = SightWatch::new(&card, move |is| in_sight.emit(is));
         }

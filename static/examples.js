@@ -6,9 +6,9 @@ import { all, element, find, targetOf } from "./dom.js";
 const SAID = {
   begin: "",
   case: "",
-  run: "Undo: back to your lab.",
+  run: "Your own lab is kept.",
   solve: "",
-  type: "Undo: back to your lab.",
+  type: "Your own lab is kept.",
   undo: "",
   early: "Still loading. Try again.",
   copied: "Copied.",
@@ -75,11 +75,22 @@ async function onExampleButton(button) {
   }
 }
 
+/**
+ * Opens the cluster that a hint or solution is for, if its goal has one. A solution starts it over.
+ * @param {HTMLElement} button
+ */
+function openOwnCluster(button) {
+  const goal = button.closest("[data-goal]:has(.own-cluster)");
+  const id = goal?.getAttribute("data-goal");
+  if (id && play(button.matches(".run-line") ? "begin" : "case", id)) history.replaceState(null, "", `#case=${id}`);
+}
+
 document.addEventListener("click", (event) => {
   const link = /** @type {HTMLAnchorElement | null | undefined} */ (targetOf(event)?.closest("a[href^='#case=']"));
   // Otherwise the address changes, which opens the cluster.
   if (link?.hash === location.hash) playAddress("case");
   const button = /** @type {HTMLElement | null | undefined} */ (targetOf(event)?.closest(".example button, .run-line"));
+  if (button?.matches(".run-line, [data-solve]")) openOwnCluster(button);
   if (button?.matches(".run-line")) play("solve", button.dataset.line ?? "");
   else if (button) onExampleButton(button);
 });

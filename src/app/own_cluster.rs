@@ -18,11 +18,14 @@ impl App {
     /// for it.
     pub(super) fn open_own_cluster(&mut self, scene: &Scene, id: &str, asked_for: bool) {
         let Ok(old) = &self.controller else { return };
+        let Some(lesson) = scene.lesson() else { return };
+        let Some(goal) = lesson.goals.iter().find(|goal| goal.id == id) else { return };
+        if !self.wide && lesson.covered {
+            self.open = Some(Tab::Terminal);
+        }
         if !asked_for && old.case.as_deref() == Some(id) {
             return;
         }
-        let Some(lesson) = scene.lesson() else { return };
-        let Some(goal) = lesson.goals.iter().find(|goal| goal.id == id) else { return };
         // `lab lessons check` has run the same lines.
         let Ok(session) = Session::new(lesson.opening_for(goal)) else { return };
         let mut controller = SessionController::new(session, !lesson.scored);
@@ -32,9 +35,6 @@ impl App {
         self.controller = Ok(controller);
         self.notice = lesson.scored.then(|| Notice::good(PAUSED.to_owned()));
         self.menu = None;
-        if !self.wide && lesson.covered {
-            self.open = Some(Tab::Terminal);
-        }
         self.painter.forget();
     }
 }
@@ -50,7 +50,7 @@ pub(super) fn is_covered(lesson: Option<&Lesson>, controller: &SessionController
 pub(super) fn cover() -> Html {
     html! {
         <div class="cover">
-            <p>{ "The picture is covered until the cluster is healthy." }</p>
+            <p>{ "The picture is covered until you fix the cause." }</p>
             <p>{ "Ask with etcdctl, and read the logs: journal n1" }</p>
         </div>
     }

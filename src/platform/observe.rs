@@ -13,6 +13,7 @@ use crate::stage::geometry::Size;
 
 /// Reports the size of an element, at once and after every change, until it is dropped.
 pub(crate) struct SizeWatch {
+    pub(crate) element: Element,
     observer: ResizeObserver,
     _callback: Closure<dyn FnMut(Array)>,
 }
@@ -28,7 +29,7 @@ impl SizeWatch {
         });
         let observer = ResizeObserver::new(callback.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
-        Some(SizeWatch { observer, _callback: callback })
+        Some(SizeWatch { element: element.clone(), observer, _callback: callback })
     }
 }
 
@@ -40,6 +41,7 @@ impl Drop for SizeWatch {
 
 /// Reports whether an element is on the screen, until it is dropped.
 pub(crate) struct SightWatch {
+    pub(crate) element: Element,
     observer: IntersectionObserver,
     _callback: Closure<dyn FnMut(Array)>,
 }
@@ -54,7 +56,7 @@ impl SightWatch {
         });
         let observer = IntersectionObserver::new(callback.as_ref().unchecked_ref()).ok()?;
         observer.observe(element);
-        Some(SightWatch { observer, _callback: callback })
+        Some(SightWatch { element: element.clone(), observer, _callback: callback })
     }
 }
 

@@ -11,7 +11,7 @@ const lab = await Lab.start();
 after(() => lab.stop());
 
 const isReached = (page, id) => page.locator(`[data-goal="${id}"][data-reached]`).count();
-const cover = (page) => page.getByText("The picture is covered until the cluster is healthy.");
+const cover = (page) => page.getByText("The picture is covered until you fix the cause.");
 
 describe("a covered cluster", { concurrency: 2 }, () => {
   for (const screen of ["laptop", "phone"]) {
@@ -37,15 +37,22 @@ describe("a covered cluster", { concurrency: 2 }, () => {
         await page.locator(".stage .node").first().waitFor();
         assert.equal(await cover(page).count(), 0);
         await until("the goal is reached", () => isReached(page, "old-values"));
+        const isAtEnd = (screen) => screen.scrollHeight - screen.scrollTop - screen.clientHeight < 4;
+        await until("the terminal shows its last line", () => page.locator(".terminal-screen").evaluate(isAtEnd));
         await page.getByRole("link", { name: "Next cluster" }).click();
         await cover(page).waitFor();
-        assert.match(await page.locator(".current-goal").innerText(), /a new leader all the time/);
+        assert.match(await page.locator(".current-goal").innerText(), /a new leader again and again/);
         const link = page.locator('[data-goal="new-leaders"] a:focus');
         const isInSight = (link) => {
           const { x, y } = link.getBoundingClientRect();
           return document.elementFromPoint(x + 10, y + 10) === link;
         };
         await until("the text shows the next goal", () => link.evaluate(isInSight));
+        await learner.enter("set sync-latency n1 2ms");
+        await until("the goal is reached", () => isReached(page, "new-leaders"), 60_000);
+        await page.setViewportSize({ ...page.viewportSize(), width: page.viewportSize().width + 60 });
+        const fits = ({ width, height, clientWidth, clientHeight }) => Math.abs(width / height - clientWidth / clientHeight) < 0.03;
+        await until("the uncovered picture isn't stretched", () => page.locator(".stage-wrap canvas").evaluate(fits));
       }));
   }
 
@@ -93,13 +100,27 @@ describe("a scored goal", { concurrency: 2 }, () => {
         await page.getByText(/^Stopped: election-safety broken/).waitFor();
       };
       await solve(["isolate n1", "etcdctl --endpoints=n1 put a b &", "advance 4s", "heal", "advance 1s"]);
-      await until("the score", async () => (await score.innerText()) === "Your best: 3 lines. It can be done in 2.");
+      await until("the score", async () => (await score.innerText()) === "Your best: 3 lines. It can be done in 1.");
       const again = page.locator('[data-goal="step-down"]').getByRole("link", { name: "Start" });
       await again.click();
-      await solve(["isolate n1", "advance 4s", "heal", "advance 1s"]);
-      await until("the best", async () => (await score.innerText()) === "Your best: 2 lines. We know no shorter way.");
+      await solve(["transfer n2", "advance 2s"]);
+      await until("the best", async () => (await score.innerText()) === "Your best: 1 line. We know no shorter way.");
       const kept = await page.evaluate((key) => JSON.parse(localStorage.getItem(key)).lessons["break-raft"], stored("progress"));
-      assert.deepEqual([kept.goals, kept.lines], [["step-down"], { "step-down": 2 }]);
+      assert.deepEqual([kept.goals, kept.lines], [["step-down"], { "step-down": 1 }]);
+    }));
+
+  test("a solution runs in a new cluster of its own goal, and stays in the text", () =>
+    lab.visit("break-raft.html#case=step-down", {}, async (page) => {
+      await alive(page);
+      const learner = new Learner(page);
+      await learner.button("Play").waitFor();
+      await learner.enter("crash n1");
+      const goal = page.locator('[data-goal="majority"]');
+      for (const summary of await goal.locator("summary").all()) await summary.click();
+      await goal.locator("[data-solve]").click();
+      await until("the goal is reached", () => isReached(page, "majority"), 60_000);
+      assert.match(page.url(), /#case=majority$/);
+      assert.ok(await goal.locator(".solution pre").isVisible());
     }));
 });
 

@@ -16,6 +16,7 @@ use lab::lesson::GoalData;
 use lab::session::{Opening, Progress, Session};
 use lessons::{Lesson, load_all};
 
+mod hints;
 mod tables;
 
 use tables::{AFTER, INCLUDED, WRONG_WAYS};
