@@ -146,8 +146,13 @@ function showGoals({ id, goals }) {
   find(".goals-done").hidden = all("[data-goal]:not([data-reached])").length > 0;
 }
 
-/** @param {number} count */
-const linesText = (count) => (count === 1 ? "1 line" : `${count} lines`);
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+function counted(count, noun) {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
 
 /**
  * Says how few lines each goal took, in a lesson that counts them.
@@ -161,7 +166,7 @@ function showScores(id) {
     if (lines === undefined) continue;
     const par = Number(place.dataset.par);
     const compared = lines > par ? ` It can be done in ${par}.` : lines < par ? " That’s fewer than ours!" : " We know no shorter way.";
-    place.textContent = `Your best: ${linesText(lines)}.${compared}`;
+    place.textContent = `Your best: ${counted(lines, "line")}.${compared}`;
   }
 }
 
@@ -191,7 +196,7 @@ function saveGoals({ id, goals }) {
 function showSteps(place, { goals, answers }) {
   const steps = Number(place.dataset.steps);
   const done = Math.min(goals.length + Object.keys(answers).length, steps);
-  place.textContent = done === 0 ? `${steps} steps` : `${done} of ${steps} steps`;
+  place.textContent = done === 0 ? counted(steps, "step") : `${done} of ${counted(steps, "step")}`;
   return done / steps;
 }
 
@@ -211,7 +216,7 @@ function showProgress() {
   for (const part of all("[data-part]")) {
     const [list] = all(".lessons").filter((list) => part.parentElement?.nextElementSibling === list);
     const done = list ? all("[data-done]", list).length : 0;
-    part.textContent = done === 0 ? `${part.dataset.part} lessons` : `${done} of ${part.dataset.part} done`;
+    part.textContent = done === 0 ? counted(Number(part.dataset.part), "lesson") : `${done} of ${part.dataset.part} done`;
   }
   if (view === "home") showLastPlace(last);
   if (document.querySelector(".record")) showRecord();
@@ -222,7 +227,7 @@ function showProgress() {
 function showRecord() {
   const [done, count] = [all(".record .lessons [data-done]").length, all(".record .lessons > li").length];
   find(".record-sum").textContent =
-    done === count ? `All ${count} lessons, with every goal reached in a simulated cluster.` : `${done} of ${count} lessons done.`;
+    done === count ? `All ${count} lessons, with every goal reached in a simulated cluster.` : `${done} of ${counted(count, "lesson")} done.`;
   find("[data-today]").textContent = new Date().toLocaleDateString("en", { dateStyle: "long" });
 }
 for (const way of all("[data-print]")) way.addEventListener("click", () => print());

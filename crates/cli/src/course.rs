@@ -25,6 +25,9 @@ pub enum Command {
     New {
         /// Its name in addresses: `odd-or-even`.
         slug: String,
+        /// Starts with one goal and no questions.
+        #[arg(long)]
+        short: bool,
         /// Where lessons are.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
@@ -78,8 +81,9 @@ impl Command {
             Command::Check { lessons, folder } => {
                 return lessons::check_command(&folder, &lessons, said);
             }
-            Command::New { slug, folder } => {
-                let made = lessons::new_lesson(&folder, &slug)?;
+            Command::New { slug, short, folder } => {
+                let create = if short { lessons::new_short_lesson } else { lessons::new_lesson };
+                let made = create(&folder, &slug)?;
                 writeln!(
                     said,
                     "{}: edit lesson.toml and en.md, then run `lab lessons check {slug} --folder {}`",

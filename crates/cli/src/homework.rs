@@ -59,7 +59,14 @@ pub fn verify(
         options.only.contains(&lesson.id)
             || sheets.iter().any(|sheet| sheet.marks.keys().any(|(id, _)| *id == lesson.id))
     };
-    let class = report::Class::new(course.iter().filter(is_set).collect(), &sheets);
+    let lessons: Vec<_> = course.iter().filter(is_set).collect();
+    // Otherwise the whole class would fail.
+    if lessons.is_empty() && sheets.iter().any(|sheet| !sheet.marks.is_empty()) {
+        return Err(io::Error::other(
+            "this work is for another course: name that one with --folder",
+        ));
+    }
+    let class = report::Class::new(lessons, &sheets);
     class.write_text(out)?;
     if let Some(path) = &options.csv {
         crate::course::write(path, class.table()?)?;

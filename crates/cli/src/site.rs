@@ -118,8 +118,8 @@ fn read_checked(folder: &Path, said: &mut impl Write) -> io::Result<Option<Conte
         Err(errors) => (errors, None),
     };
     errors.iter().try_for_each(|error| writeln!(said, "{error}"))?;
-    for warning in content.iter().flat_map(Content::lessons).flat_map(lessons::warnings) {
-        writeln!(said, "{warning}")?;
+    if content.iter().flat_map(Content::lessons).any(|it| !lessons::warnings(it).is_empty()) {
+        writeln!(said, "note: `lab lessons check --folder {}` has advice", folder.display())?;
     }
     Ok(content.filter(|_| errors.is_empty()))
 }

@@ -128,12 +128,23 @@ fn says_what_is_wrong_with_a_file() {
         (good[..good.len() / 2].to_owned(), "the file is damaged"),
         (good.replace("\"version\": 1", "\"version\": 2"), "a newer version"),
         (good.replace("# at event ", "# at event 99999999"), "more than 20 million events"),
-        (good.replace("\"elections\"", "\"votes\""), "the course has no such lesson"),
+        (good.replacen("\"elections\"", "\"votes\"", 1), "the course has no such lesson"),
         (" ".repeat(16_000_001), "larger than 16 MB"),
     ] {
         let (status, report, _) = verify("wrong", &[text]);
         assert!(status == Some(1) && report.contains(expected), "{expected}: {report}");
     }
+}
+
+#[test]
+fn marks_no_work_for_another_course() {
+    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("other-course.json");
+    fs::write(&file, elections("Ann", "").replace("\"elections\"", "\"votes\"")).unwrap();
+    let mut lab = Command::new(env!("CARGO_BIN_EXE_lab"));
+    lab.args(["lessons", "verify", "--folder"]).arg(course_folder()).arg(file);
+    let output = lab.output().unwrap();
+    assert!(!output.status.success() && output.stdout.is_empty());
+    assert!(String::from_utf8_lossy(&output.stderr).contains("name that one with --folder"));
 }
 
 /// The file `SEED.json` is the one that a seed made.

@@ -34,4 +34,4 @@ pub use load::{load_all, load_glossary};
 pub use parcel::Parcel;
 pub use parts::home_list_html;
 pub use print::teachers_print;
-pub use scaffold::new_lesson;
+pub use scaffold::{new_lesson, new_short_lesson};

@@ -304,11 +304,11 @@ impl Lesson {
         let minutes = if data.minutes == 1 { "minute" } else { "minutes" };
         format!(
             "<article class=\"lesson\">\n\
-             <p class=\"eyebrow\">Lesson {} · about {} {minutes} · {} steps</p>\n\
+             <p class=\"eyebrow\">Lesson {} · about {} {minutes} · {}</p>\n\
              <h1>{}</h1>\n{}</article>\n",
             data.number,
             data.minutes,
-            self.steps(),
+            counted(self.steps(), "step"),
             escape(&data.title),
             self.body,
         )
@@ -335,9 +335,10 @@ impl Lesson {
             None => way("next", "", "record", "What you have done"),
         };
         let steps = self.steps();
+        let steps_text = counted(steps, "step");
         format!(
             "<nav class=\"lesson-foot\" aria-label=\"Lessons\" data-lesson=\"{}\">\n\
-             <div id=\"current-goal\"></div>{back}<span class=\"place\" data-steps=\"{steps}\">{steps} steps</span>\n{next}</nav>\n",
+             <div id=\"current-goal\"></div>{back}<span class=\"place\" data-steps=\"{steps}\">{steps_text}</span>\n{next}</nav>\n",
             escape(&self.data.id)
         )
     }
@@ -360,7 +361,8 @@ pub fn home_list_html(lessons: &[Lesson]) -> String {
             let (title, count) = (escape(title), part.len());
             let _ = writeln!(
                 out,
-                "<h3 class=\"part\">{title} <span data-part=\"{count}\">{count} lessons</span></h3>"
+                "<h3 class=\"part\">{title} <span data-part=\"{count}\">{}</span></h3>",
+                counted(count, "lesson")
             );
         }
         out.push_str("<ol class=\"lessons\">\n");
@@ -372,13 +374,19 @@ pub fn home_list_html(lessons: &[Lesson]) -> String {
 
 fn home_item_html(lesson: &Lesson) -> String {
     let (data, steps) = (&lesson.data, lesson.steps());
+    let steps_text = counted(steps, "step");
     let id = escape(&data.id);
     format!(
         "<li data-lesson=\"{id}\"><a href=\"{id}.html\">{}</a> \
-         <span class=\"minutes\">{} min · <span data-steps=\"{steps}\">{steps} steps</span></span>\
+         <span class=\"minutes\">{} min · <span data-steps=\"{steps}\">{steps_text}</span></span>\
          <p>{}</p></li>\n",
         escape(&data.title),
         data.minutes,
         text_html(&data.summary)
     )
+}
+
+/// `1 step`, `2 steps`.
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

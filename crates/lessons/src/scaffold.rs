@@ -9,12 +9,27 @@ use super::lesson::PAGES;
 const MANIFEST: &str = include_str!("template/lesson.toml");
 /// Text of a new lesson.
 const PROSE: &str = include_str!("template/en.md");
+/// The same for a short lesson.
+const SHORT_MANIFEST: &str = include_str!("template/short.toml");
+const SHORT_PROSE: &str = include_str!("template/short.md");
 
 /// Creates the folder of a new lesson in `dir`, with the next free number, and returns it.
 ///
 /// # Errors
 /// The slug is invalid or exists, or files cannot be written.
 pub fn new_lesson(dir: &Path, slug: &str) -> io::Result<PathBuf> {
+    create(dir, slug, MANIFEST, PROSE)
+}
+
+/// Like [`new_lesson`], with one goal and no questions.
+///
+/// # Errors
+/// As [`new_lesson`].
+pub fn new_short_lesson(dir: &Path, slug: &str) -> io::Result<PathBuf> {
+    create(dir, slug, SHORT_MANIFEST, SHORT_PROSE)
+}
+
+fn create(dir: &Path, slug: &str, manifest: &str, prose: &str) -> io::Result<PathBuf> {
     let good = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if slug.is_empty() || !slug.chars().all(good) || slug.starts_with('-') || slug.ends_with('-') {
         let message =
@@ -40,9 +55,9 @@ pub fn new_lesson(dir: &Path, slug: &str) -> io::Result<PathBuf> {
     }
     let folder = dir.join(format!("{:02}-{slug}", last + 1));
     fs::create_dir(&folder)?;
-    let manifest = MANIFEST.replace("SLUG", slug).replace("TITLE", &title(slug));
+    let manifest = manifest.replace("SLUG", slug).replace("TITLE", &title(slug));
     fs::write(folder.join("lesson.toml"), manifest)?;
-    fs::write(folder.join("en.md"), PROSE)?;
+    fs::write(folder.join("en.md"), prose)?;
     Ok(folder)
 }
 
@@ -57,6 +72,25 @@ fn title(slug: &str) -> String {
 mod tests {
     use super::*;
     use crate::{check_all, load_all};
+
+    #[test]
+    fn the_short_lesson_works_with_each_predicate_that_it_suggests() {
+        let dir = std::env::temp_dir().join(format!("raft-lab-short-{}", std::process::id()));
+        let _ = fs::remove_dir_all(&dir);
+        new_short_lesson(&dir, "short").expect("a new lesson");
+        let suggested =
+            SHORT_MANIFEST.lines().filter_map(|line| line.strip_prefix("#   \"")?.split_once('"'));
+        for (place, (predicate, lines)) in suggested.enumerate() {
+            let manifest = SHORT_MANIFEST
+                .replace("key name = john on all nodes", predicate)
+                .replace("etcdctl put name john\nadvance 1s", &lines.trim().replace(", ", "\n"));
+            create(&dir, &format!("other-{place}"), &manifest, SHORT_PROSE).expect("a new lesson");
+        }
+        let lessons = load_all(&dir).expect("all can be read");
+        assert_eq!((lessons.len(), check_all(&lessons)), (4, vec![]));
+        assert!(!lessons[0].html().contains("1 steps"));
+        fs::remove_dir_all(&dir).expect("the folder can be removed");
+    }
 
     #[test]
     fn creates_a_lesson_that_passes_its_check() {
