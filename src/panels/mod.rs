@@ -132,41 +132,43 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
         PanelContent::Node(None) => Html::default(),
         PanelContent::Settings(settings) => html! { <Settings {settings} {on_action} /> },
     };
-    if *covered {
-        return html! {
-            <div class="panels" data-open="" data-alone="">
-                <section class="panel-side" aria-label="Terminal">{ terminal() }</section>
-            </div>
-        };
-    }
+    // Covered or not, the terminal has the same place in the tree: the reader may be typing in it.
+    let content = if *covered { Some(&PanelContent::Terminal) } else { data.open.as_ref() };
+    let has_tabs = !covered;
     html! {
-        <div class="panels" data-open={open.map(|_| "")}>
+        <div class="panels" data-open={content.map(|_| "")} data-alone={covered.then_some("")}>
             if *wide {
                 <section class="panel-side" aria-label="Terminal">{ terminal() }</section>
-                <Splitter split={Split::Terminal} />
-            }
-            <div class="panel-tabbed">
-                <TabList
-                    wide={*wide}
-                    needed={needed.clone()}
-                    {open}
-                    events={data.feed.len()}
-                    clients={data.stage.clients.len()}
-                    {on_action}
-                />
-                if let Some(content) = &data.open {
-                    <div
-                        key={content.tab().id()}
-                        class="panel"
-                        role="tabpanel"
-                        id={content.tab().panel_id()}
-                        data-panel={content.tab().id()}
-                        aria-labelledby={content.tab().button_id()}
-                    >
-                        { panel(content) }
-                    </div>
+                if has_tabs {
+                    <Splitter split={Split::Terminal} />
                 }
-            </div>
+            }
+            if has_tabs || !wide {
+                <div class="panel-tabbed">
+                    if has_tabs {
+                        <TabList
+                            wide={*wide}
+                            needed={needed.clone()}
+                            {open}
+                            events={data.feed.len()}
+                            clients={data.stage.clients.len()}
+                            {on_action}
+                        />
+                    }
+                    if let Some(content) = content {
+                        <div
+                            key={content.tab().id()}
+                            class="panel"
+                            role={has_tabs.then_some("tabpanel")}
+                            id={content.tab().panel_id()}
+                            data-panel={content.tab().id()}
+                            aria-labelledby={has_tabs.then(|| content.tab().button_id())}
+                        >
+                            { panel(content) }
+                        </div>
+                    }
+                </div>
+            }
         </div>
     }
 }
