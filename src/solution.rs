@@ -84,6 +84,11 @@ impl Solution {
         solution
     }
 
+    /// Adds lines at the end.
+    pub(crate) fn append(&mut self, lines: &str) {
+        self.steps.extend(Solution::new(lines).steps);
+    }
+
     /// The line that runs or comes next. There is none after the last one.
     pub(crate) fn caption(&self) -> Option<&Caption> {
         self.steps.get(self.at)

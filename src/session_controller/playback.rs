@@ -46,9 +46,17 @@ impl SessionController {
         }
     }
 
-    /// Plays lines from this moment on.
+    /// Plays lines from this moment on. Single lines, as in hints, wait for each other.
     pub(crate) fn play_from_here(&mut self, lines: &str) {
-        self.start(lines, self.session.undo_depth());
+        let is_single = |lines: &str| !lines.contains('\n');
+        let waits = is_single(lines) && self.played.as_ref().is_some_and(|it| is_single(&it.lines));
+        match self.solution.as_mut().filter(|_| waits) {
+            Some(solution) => {
+                solution.append(lines);
+                self.held = false;
+            }
+            None => self.start(lines, self.session.undo_depth()),
+        }
     }
 
     fn start(&mut self, lines: &str, depth: usize) {

@@ -70,8 +70,8 @@ fn hint_html(hint: &str) -> String {
             Inline::Code(code) if is_line(code) => {
                 let line = escape(code);
                 format!(
-                    "{}&nbsp;<button type=\"button\" class=\"run-line\" data-line=\"{line}\" \
-                     aria-label=\"Run {line}\" title=\"Run it\"></button>",
+                    "{}<span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" \
+                     data-line=\"{line}\" aria-label=\"Run {line}\" title=\"Run it\"></button></span>",
                     inline_code(code)
                 )
             }

@@ -396,7 +396,7 @@ fn renders_complete_html_and_escapes_text() {
         "<fieldset class=\"predict check\" data-predict=\"two\"><legend>And how many of two?",
         "<section class=\"goals\" data-goals><h2>Now do it <span class=\"goals-count\" role=\"status\">3 goals",
         "<li data-goal=\"write\">Write <code>joe</code>.<details><summary>Hint</summary>",
-        "<summary>Another hint</summary><p><code>crash n1</code>&nbsp;<button type=\"button\" class=\"run-line\" data-line=\"crash n1\"",
+        "<summary>Another hint</summary><p><code>crash n1</code><span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" data-line=\"crash n1\"",
         "<a class=\"term\" href=\"glossary.html#quorum\" data-meaning=\"A &quot;majority&quot;.\">quorum</a>",
         "<h2 id=\"what-then\">What then?</h2>",
         "<a href=\"first.html\">first</a>",
