@@ -131,6 +131,8 @@ pub(crate) struct App {
     folded: bool,
     /// Whether panels and tools are shown that the lesson does not need.
     shows_all: bool,
+    /// Whether the reader has used the lab since the page was opened.
+    was_used: bool,
     notice: Option<Notice>,
     /// The sentence of an embedded story that is shown.
     beat: usize,
@@ -255,6 +257,7 @@ impl Component for App {
             open: initial_tab(scene, wide),
             folded: false,
             shows_all: false,
+            was_used: false,
             notice,
             beat: 0,
             link_title: String::new(),
@@ -307,7 +310,7 @@ impl Component for App {
                 renders = true;
             }
             self.work.save(controller);
-            if controller.stage.violation.is_some() {
+            if controller.stage.violation.is_some() || controller.lines_needed().is_some() {
                 self.notice.take_if(|notice| notice.text == own_cluster::PAUSED);
             }
             if controller.wants_saving() {
@@ -375,6 +378,8 @@ impl App {
     /// Handles a message. Returns whether components must be rendered.
     fn handle(&mut self, ctx: &Context<App>, msg: Msg) -> bool {
         let Ok(controller) = &mut self.controller else { return false };
+        self.was_used |=
+            matches!(msg, Msg::Action(_) | Msg::Stage(_) | Msg::Example(_) | Msg::Share(_));
         match msg {
             Msg::Frame(elapsed_ms) => {
                 if controller.mind_memory(platform::memory_bytes()) {

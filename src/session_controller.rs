@@ -170,7 +170,10 @@ impl SessionController {
         let lines = self.session.terminal().iter().zip(self.session.setup_lines());
         // In a saved session, lines have their event in front.
         let set_up = lines.take_while(|(entry, line)| entry.source.ends_with(line.as_str()));
-        self.hidden_until = set_up.last().map(|(entry, _)| entry.id);
+        // A saved session lacks the lines before the last new cluster of its set-up.
+        let end = self.session.setup_end();
+        let restored = self.session.terminal().iter().take_while(|entry| entry.seq < end).last();
+        self.hidden_until = set_up.map(|(entry, _)| entry).chain(restored).map(|it| it.id).max();
         self.refresh_panels();
     }
 

@@ -112,10 +112,10 @@ impl App {
         simple: bool,
     ) -> Html {
         let (stage, callbacks) = (&controller.stage, &self.callbacks);
-        // On a phone the card is small unless the reader uses it.
+        // On a phone the card is small unless the reader uses it: the large one covers the title.
         let is_used = self.menu.is_some()
             || self.open.is_some()
-            || !controller.is_running()
+            || (self.was_used && !controller.is_running())
             || controller.caption().is_some();
         let is_game = ctx.props().scene.lesson().is_some_and(|lesson| lesson.scored);
         let fold_name = if self.folded { "Show the diagram" } else { "Hide the diagram" };

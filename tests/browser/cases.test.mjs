@@ -33,8 +33,10 @@ describe("a covered cluster", { concurrency: 2 }, () => {
         await alive(page);
         await cover(page).waitFor();
         assert.equal((await learner.lines()).at(-1).line, "journal n3");
+        const field = await learner.prompt.elementHandle();
         await learner.enter("heal");
         await page.locator(".stage .node").first().waitFor();
+        assert.ok(await field.evaluate((field) => field === document.activeElement), "the reader can go on typing");
         assert.equal(await cover(page).count(), 0);
         await until("the goal is reached", () => isReached(page, "old-values"));
         const isAtEnd = (screen) => screen.scrollHeight - screen.scrollTop - screen.clientHeight < 4;
@@ -107,6 +109,27 @@ describe("a scored goal", { concurrency: 2 }, () => {
       await until("the best", async () => (await score.innerText()) === "Your best: 1 line. We know no shorter way.");
       const kept = await page.evaluate((key) => JSON.parse(localStorage.getItem(key)).lessons["break-raft"], stored("progress"));
       assert.deepEqual([kept.goals, kept.lines], [["step-down"], { "step-down": 1 }]);
+    }));
+
+  test("lines of a hint wait for each other, and a reload shows no set-up", () =>
+    lab.visit("break-raft.html", {}, async (page) => {
+      await alive(page);
+      const goal = page.locator('[data-goal="majority"]');
+      await goal.getByText("Hint").click();
+      for (const button of await goal.locator(".run-line").all()) await button.click();
+      await until("the goal is reached", () => isReached(page, "majority"), 60_000);
+      await page.reload();
+      await alive(page);
+      const lines = (await new Learner(page).lines()).map(({ line }) => line);
+      assert.deepEqual(lines, ["partition n1 n2 | n3 n4 n5", "etcdctl put name john"]);
+    }));
+
+  test("a lab that starts paused leaves the title free on a phone", () =>
+    lab.visit("break-raft.html", SCREENS.phone, async (page) => {
+      await alive(page);
+      await new Learner(page).button("Play").waitFor();
+      const [card, title] = await Promise.all([".lab-card", "h1"].map((part) => page.locator(part).boundingBox()));
+      assert.ok(card.y + card.height <= title.y);
     }));
 
   test("a solution runs in a new cluster of its own goal, and stays in the text", () =>

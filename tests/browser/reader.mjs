@@ -40,6 +40,12 @@ export class Reader {
     });
   }
 
+  /// Closes the terminal where it covers the text.
+  async closesPanel() {
+    const tab = this.page.getByRole("tab", { name: "Terminal", selected: true });
+    if ((await tab.count()) > 0) await tab.click();
+  }
+
   /// Opens the cluster of a goal's own, by the link beside the solved goal or by the one in its text.
   async opens(goal) {
     const next = this.page.getByRole("link", { name: "Next cluster" });

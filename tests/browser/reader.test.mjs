@@ -39,6 +39,7 @@ describe("readers", { concurrency: 5 }, () => {
           const reader = await Reader.at(page);
           await unfold(page);
           for (const button of await page.locator("[data-type]").all()) {
+            await reader.closesPanel();
             await reader.reads(button);
             await button.click();
             await page.locator(".example [role=status]:not(:empty)").waitFor();
