@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { dist, Lab } from "./harness.mjs";
 import { Learner, until } from "./learner.mjs";
 import { withPalette } from "./palette.mjs";
+import { unfold } from "./reader.mjs";
 
 const out = process.env.RAFT_LAB_SCREENS ?? path.join(path.dirname(fileURLToPath(import.meta.url)), "../../docs/screens");
 
@@ -39,6 +40,7 @@ async function charts(learner) {
   await learner.page.locator(".chart-empty:not(:empty)").first().scrollIntoViewIfNeeded({ timeout: 100 }).catch(() => {});
 }
 const widget = (name) => async ({ page }) => {
+  await unfold(page);
   await page.locator(`[data-widget="${name}"]`).scrollIntoViewIfNeeded();
   await page.locator(`[data-widget="${name}"][data-state="made"]`).waitFor();
   // It is redrawn a moment after the session has changed.
