@@ -23,7 +23,7 @@ pub(crate) enum Action {
     Complete(String, Callback<Vec<String>>),
     /// Start or pause time.
     Play(bool),
-    /// Set the speed: an index into [`crate::clock::SPEEDS`].
+    /// Set the speed: an index into [`lab::clock::SPEEDS`].
     SetSpeed(usize),
     /// Go one event forward.
     StepForward,

@@ -7,13 +7,13 @@ mod view;
 mod work;
 
 use js_sys::Function;
+use lab::clock::STORY;
 use yew::prelude::*;
 
 use self::autosave::Autosave;
 use self::work::Work;
 use crate::action::Action;
 use crate::bridge::Bridge;
-use crate::clock::STORY;
 use crate::page::{Handover, Scene};
 use crate::panels::{PanelOptions, Tab};
 use crate::platform;
@@ -66,8 +66,8 @@ pub(crate) enum Msg {
     Resized(Size),
     /// The window crossed the [`WIDE`] limit.
     WidthChanged,
-    /// The lab was scrolled into or out of view.
-    InSight(bool),
+    /// A part of the lab was scrolled into or out of view.
+    InSight(Part, bool),
     /// The browser tab was shown or hidden.
     TabShown(bool),
     ThemeChanged,
@@ -107,6 +107,15 @@ enum Built {
     All,
 }
 
+/// A part of the lab that can be on the screen without the other.
+#[derive(Clone, Copy)]
+pub(crate) enum Part {
+    /// The picture, with its bars.
+    Card,
+    /// The terminal and the other panels.
+    Dock,
+}
+
 /// An open menu.
 #[derive(Clone, Copy)]
 struct OpenMenu {
@@ -140,10 +149,12 @@ pub(crate) struct App {
     link_title: String,
     autosave: Autosave,
     work: Work,
-    in_sight: bool,
+    card_in_sight: bool,
+    dock_in_sight: bool,
     tab_shown: bool,
     frames: FrameLoop,
     card: NodeRef,
+    dock: NodeRef,
     stage_host: NodeRef,
     canvas: NodeRef,
     callbacks: Callbacks,
@@ -178,7 +189,8 @@ impl Callbacks {
 #[derive(Default)]
 struct Watches {
     size: Option<SizeWatch>,
-    sight: Option<SightWatch>,
+    card: Option<SightWatch>,
+    dock: Option<SightWatch>,
     _listeners: Vec<Listener>,
 }
 
@@ -263,10 +275,12 @@ impl Component for App {
             link_title: String::new(),
             autosave,
             work: Work::default(),
-            in_sight: true,
+            card_in_sight: true,
+            dock_in_sight: false,
             tab_shown: true,
             frames: FrameLoop::new(move |elapsed| link.send_message(Msg::Frame(elapsed))),
             card: NodeRef::default(),
+            dock: NodeRef::default(),
             stage_host: NodeRef::default(),
             canvas: NodeRef::default(),
             callbacks: Callbacks::new(ctx),
@@ -348,11 +362,17 @@ impl Component for App {
             let resized = link.callback(Msg::Resized);
             self.watches.size = SizeWatch::new(&host, move |size| resized.emit(size));
         }
-        if let Some(card) = self.card.cast()
-            && self.watches.sight.as_ref().is_none_or(|watch| watch.element != card)
-        {
-            let in_sight = link.callback(Msg::InSight);
-            self.watches.sight = SightWatch::new(&card, move |is| in_sight.emit(is));
+        for (part, node, watch) in [
+            (Part::Card, &self.card, &mut self.watches.card),
+            (Part::Dock, &self.dock, &mut self.watches.dock),
+        ] {
+            if let Some(element) = node.cast()
+                && watch.as_ref().is_none_or(|watch| watch.element != element)
+            {
+                let link = link.clone();
+                let tell = move |is_in_sight| link.send_message(Msg::InSight(part, is_in_sight));
+                *watch = SightWatch::new(&element, tell);
+            }
         }
         self.paint();
         if let Ok(controller) = &self.controller {
@@ -414,7 +434,8 @@ impl App {
             }
             Msg::Resized(size) => return self.resize(size),
             Msg::WidthChanged => self.wide = dom::matches(WIDE),
-            Msg::InSight(is_in_sight) => self.in_sight = is_in_sight,
+            Msg::InSight(Part::Card, is_in_sight) => self.card_in_sight = is_in_sight,
+            Msg::InSight(Part::Dock, is_in_sight) => self.dock_in_sight = is_in_sight,
             Msg::TabShown(is_shown) => {
                 self.tab_shown = is_shown;
                 if !is_shown {
@@ -585,10 +606,12 @@ impl App {
         }
     }
 
-    /// Runs the frame loop while time runs and the lab is visible.
+    /// Runs the frame loop while time runs, and the reader sees a part of the lab or waits for it.
     fn run_frames(&self) {
-        let is_running = self.controller.as_ref().is_ok_and(SessionController::is_running);
-        self.frames.run(is_running && self.built == Built::All && self.in_sight && self.tab_shown);
+        let in_sight = self.card_in_sight || self.dock_in_sight;
+        let is_needed = |it: &SessionController| it.is_running() && (in_sight || it.is_awaited());
+        let is_ready = self.built == Built::All && self.tab_shown;
+        self.frames.run(is_ready && self.controller.as_ref().is_ok_and(is_needed));
     }
 
     fn paint(&mut self) {

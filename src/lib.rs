@@ -23,7 +23,6 @@
 mod action;
 mod app;
 mod bridge;
-mod clock;
 mod embed;
 mod example;
 mod feed;

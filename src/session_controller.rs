@@ -7,14 +7,13 @@ mod playback;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::explain::pace::Happening;
+use lab::clock::{Clock, Driver, EVENTS_PER_CHECK};
 use lab::explain::view::{FeedItem, GoalView, StageView};
 use lab::link::{LinkError, Shared};
 use lab::session::{Issued, Progress, Session};
 use script::Paste;
 
 use self::playback::Played;
-use crate::clock::Clock;
 use crate::example::Example;
 use crate::panels::{Explanation, PanelContent, PanelData, PanelOptions, Tab};
 use crate::solution::Solution;
@@ -22,9 +21,6 @@ use crate::transport::TimelineData;
 
 /// Width of the timeline on a usual screen.
 const PIXELS: u64 = 500;
-/// Events simulated between two checks of the real time. One that takes a snapshot of a large store
-/// is slow.
-const EVENTS_PER_CHECK: u32 = 100;
 /// Milliseconds of a frame spent on simulating. The rest is for drawing and input.
 const WORK_MS: f64 = 8.0;
 /// Bytes of a text from which on it is read in parts.
@@ -198,11 +194,14 @@ impl SessionController {
 
     /// Whether time runs: the reader started it, or a command needs it.
     pub(crate) fn is_running(&self) -> bool {
-        let is_asked_for = self.session.is_arriving()
+        (self.clock.playing || self.is_awaited()) && !self.is_full
+    }
+
+    /// Whether the reader waits for something that needs time: a command, a solution or a replay.
+    pub(crate) fn is_awaited(&self) -> bool {
+        self.session.is_arriving()
             || self.paste.is_some()
-            || self.clock.playing
-            || ((self.session.needs_time() || self.solution.is_some()) && !self.held);
-        is_asked_for && !self.is_full
+            || ((self.session.needs_time() || self.solution.is_some()) && !self.held)
     }
 
     /// Makes room when the program has taken this much memory, and stops time before none is left.
@@ -259,26 +258,14 @@ impl SessionController {
             return redraw;
         }
         let before = self.session.seq();
-        if self.clock.follows_story() {
-            self.clock.note(self.session.happening(), self.stage.usual_link.0);
-        }
-        let target = self.clock.after(elapsed_ms, self.session.needs_time());
-        let progress = self.advance(target as u64, real_ms);
-        match progress {
-            Progress::Reached if self.is_running() && !self.clock.is_free() => {
-                self.clock.now = target;
-            }
-            Progress::Reached | Progress::Pending => self.clock.set(self.session.now_micros()),
-            Progress::Stopped => {
-                self.clock.set(self.session.now_micros());
-                self.clock.playing = false;
-            }
-        }
+        let driver = if self.solution.is_some() { Driver::Playback } else { Driver::Reader };
+        let start = real_ms();
+        let has_time = || real_ms() - start <= WORK_MS;
+        let progress = self.clock.frame(&mut self.session, elapsed_ms, driver, &has_time);
         if let Some(event) = self.stops_at.filter(|event| self.session.seq() >= *event) {
             self.seek(event);
             return Redraw::Components;
         }
-        self.clock.measure(elapsed_ms);
         self.resume_after_example();
         self.panels_due_ms -= elapsed_ms;
         self.announce_due_ms -= elapsed_ms;
@@ -301,29 +288,6 @@ impl SessionController {
             self.refresh_panels();
         }
         Redraw::Components
-    }
-
-    /// Simulates up to a moment, or until the time for this frame is used up. While the reader has
-    /// paused, only as far as a command needs.
-    fn advance(&mut self, to_micros: u64, real_ms: fn() -> f64) -> Progress {
-        let start = real_ms();
-        // The first message of an election must not be halfway before time slows down.
-        let looks_out = self.clock.looks_out();
-        let budget = if looks_out { 1 } else { EVENTS_PER_CHECK };
-        loop {
-            let progress = if self.clock.playing && self.solution.is_none() {
-                self.session.advance(to_micros, budget)
-            } else {
-                self.session.advance_if_needed(to_micros, budget)
-            };
-            let slows_down = looks_out && self.session.happening() != Happening::Nothing;
-            if slows_down && progress == Progress::Reached {
-                return Progress::Pending;
-            }
-            if progress != Progress::Pending || slows_down || real_ms() - start > WORK_MS {
-                return progress;
-            }
-        }
     }
 
     /// Starts or pauses time.

@@ -3,7 +3,8 @@
 //! Only a session that the reader has changed is saved, and only if it differs from what was read
 //! or last written. So an idle tab never overwrites the work done in another.
 
-use crate::clock;
+use lab::clock;
+
 use crate::platform::share;
 use crate::platform::storage::{self, SaveReason};
 use crate::session_controller::SessionController;

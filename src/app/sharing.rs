@@ -1,11 +1,11 @@
 //! Links, files and the options of an embedded lab.
 
+use lab::clock;
 use lab::link::{LinkError, Shared};
 use lab::session::Session;
 use yew::prelude::*;
 
 use super::App;
-use crate::clock;
 use crate::embed::EmbedOptions;
 use crate::page::Scene;
 use crate::panels::Tab;

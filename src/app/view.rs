@@ -41,7 +41,7 @@ impl App {
                 if self.wide {
                     <Splitter split={Split::Panels} />
                 }
-                <div class="lab-dock">
+                <div ref={&self.dock} class="lab-dock">
                     // Together with the panels: it would move when they come.
                     if let Some(lesson) = ctx.props().scene.lesson()
                         && self.built == Built::All

@@ -154,7 +154,7 @@ fn causes(chain: &[CauseView], on_action: &Callback<Action>) -> Html {
     html! {
         <ol class="why" id={CAUSES_ID} aria-label="Why: back to the first cause">
             for (place, cause) in chain.iter().enumerate() {
-                <li key={cause.seq} data-hue={words::hue(cause.term)}>
+                <li data-hue={words::hue(cause.term)}>
                     <button
                         type="button"
                         class="event"

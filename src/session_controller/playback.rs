@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use lab::clock::STORY;
 use lab::explain::view::{FeedItem, Mark};
 
 use super::{Redraw, SessionController};
-use crate::clock::STORY;
 use crate::example::Example;
 use crate::solution::{Caption, Next, Solution};
 

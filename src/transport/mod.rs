@@ -4,13 +4,13 @@ mod chart;
 mod replay;
 mod timeline;
 
+use lab::clock::{self, SPEEDS, STORY, Speed};
 use lab::session::OtherFuture;
 use yew::prelude::*;
 
 use self::replay::Replay;
 use self::timeline::Timeline;
 use crate::action::Action;
-use crate::clock::{self, SPEEDS, STORY, Speed};
 use crate::feed::Feed;
 use crate::icon::{self, filled_icon, icon};
 use crate::platform::dom;

@@ -136,9 +136,9 @@ fn Picture(props: &PictureProps) -> Html {
                     <path d={tick_path(&tick)} />
                 </svg>
             }
+            // Without keys: with a rule switched off, a term can have two bands.
             for Band { start, width, term, text } in bands {
                 <svg
-                    key={term}
                     class="band"
                     data-hue={words::hue(term)}
                     x={per_cent(start)}

@@ -1,8 +1,7 @@
 //! Plays the lessons as readers do: they type what the text says, key by key, while the clock runs.
 //!
 //! `lab lessons check` runs each line as soon as the one before it has ended, which no reader does.
-//! Here time passes as on the page: at a fifth of real time, and faster only while a command keeps
-//! the reader waiting.
+//! Here the page's own clock runs, at the speed with which lessons start.
 //!
 //! For every lesson:
 //! - The first solution has a part for each goal, below a comment of its own. Each part reaches its
@@ -12,6 +11,7 @@
 
 use std::path::Path;
 
+use lab::clock::{Clock, Driver, STORY};
 use lab::lesson::GoalData;
 use lab::session::{Opening, Progress, Session};
 use lessons::{Lesson, load_all};
@@ -32,10 +32,6 @@ const OTHER_KEYS_MS: [u64; 2] = [10, 350];
 const LOOK_MS: u64 = 1_000;
 /// Real milliseconds between two frames of the page.
 const FRAME_MS: u64 = 50;
-/// Virtual microseconds per real millisecond, at the page's default speed.
-const SPEED: f64 = 200.0;
-/// Real milliseconds after which time runs faster for a waiting command (`src/clock.rs`).
-const PATIENCE_MS: u64 = 1_200;
 /// Maximum real milliseconds that a reader waits for one line: three minutes.
 const WAIT_MS_MAX: u64 = 180_000;
 
@@ -45,12 +41,7 @@ struct Reader {
     session: Session,
     /// Real milliseconds between two keys.
     key_ms: u64,
-    /// Virtual time that the page shows.
-    now_micros: f64,
-    /// How long the current command has taken.
-    waited_ms: u64,
-    /// Whether time stands still while nothing needs it.
-    paused: bool,
+    clock: Clock,
 }
 
 impl Reader {
@@ -66,38 +57,27 @@ impl Reader {
 
     fn begin(lesson: &Lesson, opening: Opening) -> Reader {
         let session = Session::new(opening).expect("a good set-up");
-        let now_micros = session.now_micros() as f64;
-        Reader { session, key_ms: KEY_MS, now_micros, waited_ms: 0, paused: lesson.data.scored }
+        let mut clock = Clock::new(session.now_micros(), !lesson.data.scored);
+        clock.speed = STORY;
+        Reader { session, key_ms: KEY_MS, clock }
     }
 
     /// Lets real time pass.
     fn pass(&mut self, real_ms: u64) {
         for _ in 0..real_ms.div_ceil(FRAME_MS) {
-            let waits = self.session.needs_time();
-            self.waited_ms = if waits { self.waited_ms + FRAME_MS } else { 0 };
-            if self.paused && !waits {
-                self.now_micros = self.session.now_micros() as f64;
-                continue;
-            }
-            let hurry = self.waited_ms.saturating_sub(PATIENCE_MS) as f64 / 1_000.0;
-            let speed = (SPEED * 4f64.powf(hurry)).min(20_000.0);
-            self.now_micros += FRAME_MS as f64 * speed;
-            let now = self.now_micros as u64;
-            let advance = match self.paused {
-                true => Session::advance_if_needed,
-                false => Session::advance,
-            };
-            while advance(&mut self.session, now, 10_000) == Progress::Pending {}
+            self.clock.frame(&mut self.session, FRAME_MS as f64, Driver::Reader, &|| true);
         }
     }
 
     /// Types a line, and waits for its answer. The reader does not type lines that only wait, but
     /// waits instead.
     fn line(&mut self, line: &str) {
-        if is_waiting(line) && !self.paused {
+        if is_waiting(line) && self.clock.playing {
             return self.wait_for(line);
         }
+        self.clock.is_typing = true;
         self.pass(self.key_ms * line.chars().count() as u64);
+        self.clock.is_typing = false;
         self.session.apply(line).unwrap_or_else(|error| panic!("`{line}`: {error}"));
         for _ in 0..WAIT_MS_MAX / FRAME_MS {
             // A broken promise ends the run.
@@ -118,8 +98,10 @@ impl Reader {
         while ahead.advance_while_busy(10_000) == Progress::Pending {}
         let comes_about = ahead.failed_checks() == failed;
         assert!(comes_about, "`{line}` does not come about\n{}", self.terminal());
-        let left_micros = ahead.now_micros() as f64 - self.now_micros;
-        self.pass((left_micros.max(0.0) / SPEED).ceil() as u64 + LOOK_MS);
+        while self.clock.playing && self.clock.now < ahead.now_micros() as f64 {
+            self.pass(FRAME_MS);
+        }
+        self.pass(LOOK_MS);
     }
 
     /// Indexes of the reached goals.

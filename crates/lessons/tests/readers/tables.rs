@@ -96,6 +96,7 @@ pub(crate) const WRONG_WAYS: &[WrongWay] = &[
             "crash leader",
             "until leader",
             "heal",
+            "until not behind n1",
             "crash leader",
         ],
     ),

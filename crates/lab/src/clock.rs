@@ -1,15 +1,18 @@
 //! The clock that maps real time to virtual time: play, pause and speed.
+//!
+//! Real time is an argument, so the page and the tests of the lessons share this code.
 
-use lab::explain::pace::Happening;
+use crate::explain::pace::Happening;
+use crate::session::{Progress, Session};
 
 /// A speed that the reader can choose.
-pub(crate) struct Speed {
+pub struct Speed {
     /// Simulated time compared with real time.
     rate: f64,
     /// Its name in links and addresses.
-    pub(crate) id: &'static str,
+    pub id: &'static str,
     /// Its label.
-    pub(crate) label: &'static str,
+    pub label: &'static str,
 }
 
 const fn speed(rate: f64, id: &'static str, label: &'static str) -> Speed {
@@ -18,7 +21,7 @@ const fn speed(rate: f64, id: &'static str, label: &'static str) -> Speed {
 
 /// The speeds. The first one changes with what happens; the last one is as fast as the machine can
 /// simulate.
-pub(crate) const SPEEDS: [Speed; 14] = [
+pub const SPEEDS: [Speed; 14] = [
     speed(0.5, "story", "Follow the story"),
     speed(0.001, "1/1000", "1000× slower"),
     speed(0.01, "1/100", "100× slower"),
@@ -36,7 +39,7 @@ pub(crate) const SPEEDS: [Speed; 14] = [
 ];
 
 /// The index of "Follow the story".
-pub(crate) const STORY: usize = 0;
+pub const STORY: usize = 0;
 
 /// Virtual over real time in the story while the reader types a line.
 const TYPING_RATE: f64 = 0.05;
@@ -60,17 +63,30 @@ const STORY_PATIENCE_MS: f64 = 8_000.0;
 /// Maximum real milliseconds per frame, so that time does not jump after the page was suspended.
 const STEP_MS_MAX: f64 = 100.0;
 
+/// Events simulated between two checks of the real time. One that takes a snapshot of a large store
+/// is slow.
+pub const EVENTS_PER_CHECK: u32 = 100;
+
+/// Who gives the session its lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Driver {
+    /// The reader. Time passes between two lines, unless it is paused.
+    Reader,
+    /// A solution that is played. Time passes only for its commands.
+    Playback,
+}
+
 /// The virtual time that is shown. It runs smoothly between events.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Clock {
+pub struct Clock {
     /// Whether the reader started it.
-    pub(crate) playing: bool,
+    pub playing: bool,
     /// An index into [`SPEEDS`].
-    pub(crate) speed: usize,
+    pub speed: usize,
     /// The current time in virtual microseconds.
-    pub(crate) now: f64,
+    pub now: f64,
     /// Whether the reader is typing a line. The story waits for slow typists.
-    pub(crate) is_typing: bool,
+    pub is_typing: bool,
     waited_ms: f64,
     /// Virtual over real time while the reader follows something; `None` while only timers run.
     slow_motion: Option<f64>,
@@ -87,13 +103,13 @@ struct Gauge {
 }
 
 /// The speed with this name in a link or address: `1/5`, `max`.
-pub(crate) fn speed_named(name: &str) -> Option<usize> {
+pub fn speed_named(name: &str) -> Option<usize> {
     SPEEDS.iter().position(|speed| speed.id == name)
 }
 
 impl Clock {
     /// A clock that starts at `now_micros`.
-    pub(crate) fn new(now_micros: u64, playing: bool) -> Clock {
+    pub fn new(now_micros: u64, playing: bool) -> Clock {
         Clock {
             playing,
             speed: DEFAULT_SPEED,
@@ -106,56 +122,113 @@ impl Clock {
     }
 
     /// Whether time slows down when something happens that the reader wants to follow.
-    pub(crate) fn follows_story(&self) -> bool {
+    pub fn follows_story(&self) -> bool {
         self.speed == STORY
     }
 
     /// Whether time runs slowly, because something happens that the reader wants to follow.
-    pub(crate) fn is_slow_motion(&self) -> bool {
+    pub fn is_slow_motion(&self) -> bool {
         self.slow_motion.is_some()
     }
 
     /// Whether time runs slowly enough to read at the same time.
-    pub(crate) fn is_readable(&self) -> bool {
+    pub fn is_readable(&self) -> bool {
         SPEEDS.get(self.speed).is_some_and(|speed| speed.rate <= 1.0)
     }
 
     /// Whether time must slow down as soon as something happens. Not for a command that has taken too long already.
-    pub(crate) fn looks_out(&self) -> bool {
+    fn looks_out(&self) -> bool {
         self.follows_story() && !self.is_slow_motion() && self.waited_ms <= STORY_PATIENCE_MS
     }
 
     /// Notes what happens, and the usual time that a message takes.
-    pub(crate) fn note(&mut self, happening: Happening, latency_micros: u64) {
+    fn note(&mut self, happening: Happening, latency_micros: u64) {
         self.slow_motion = (happening != Happening::Nothing && self.follows_story())
             .then(|| (latency_micros as f64 / 1_000.0 / HOP_MS).clamp(0.005, 0.2));
     }
 
     /// The name of the speed, for [`speed_named`].
-    pub(crate) fn speed_name(&self) -> &'static str {
+    pub fn speed_name(&self) -> &'static str {
         SPEEDS.get(self.speed).map_or("1", |speed| speed.id)
     }
 
     /// Sets the time, after a jump or when the simulation falls behind.
-    pub(crate) fn set(&mut self, now_micros: u64) {
+    pub fn set(&mut self, now_micros: u64) {
         self.now = now_micros as f64;
+    }
+
+    /// Simulates one frame of `elapsed_ms`. It stops early once `has_time` returns false, and the
+    /// clock falls behind.
+    pub fn frame(
+        &mut self,
+        session: &mut Session,
+        elapsed_ms: f64,
+        driver: Driver,
+        has_time: &dyn Fn() -> bool,
+    ) -> Progress {
+        if self.follows_story() {
+            self.note(session.happening(), session.cluster().settings().latency.0);
+        }
+        let target = self.after(elapsed_ms, session.needs_time());
+        let progress = self.advance(session, target as u64, driver, has_time);
+        let goes_on = self.playing || session.needs_time() || driver == Driver::Playback;
+        match progress {
+            Progress::Reached if goes_on && !self.is_free() => self.now = target,
+            Progress::Reached | Progress::Pending => self.set(session.now_micros()),
+            Progress::Stopped => {
+                self.set(session.now_micros());
+                self.playing = false;
+            }
+        }
+        self.measure(elapsed_ms);
+        if !session.needs_time() {
+            self.rest();
+        }
+        progress
+    }
+
+    /// Simulates up to a moment. While the reader has paused, only as far as a command needs.
+    fn advance(
+        &self,
+        session: &mut Session,
+        to_micros: u64,
+        driver: Driver,
+        has_time: &dyn Fn() -> bool,
+    ) -> Progress {
+        // The first message of an election must not be halfway before time slows down.
+        let looks_out = self.looks_out();
+        let budget = if looks_out { 1 } else { EVENTS_PER_CHECK };
+        loop {
+            let progress = if self.playing && driver == Driver::Reader {
+                session.advance(to_micros, budget)
+            } else {
+                session.advance_if_needed(to_micros, budget)
+            };
+            let slows_down = looks_out && session.happening() != Happening::Nothing;
+            if slows_down && progress == Progress::Reached {
+                return Progress::Pending;
+            }
+            if progress != Progress::Pending || slows_down || !has_time() {
+                return progress;
+            }
+        }
     }
 
     /// The virtual time after `elapsed_ms` of real time. While a command `waits`, time runs faster
     /// and faster, so that timeouts pass quickly.
-    pub(crate) fn after(&mut self, elapsed_ms: f64, waits: bool) -> f64 {
+    fn after(&mut self, elapsed_ms: f64, waits: bool) -> f64 {
         let elapsed_ms = elapsed_ms.clamp(0.0, STEP_MS_MAX);
         self.waited_ms = if waits { self.waited_ms + elapsed_ms } else { 0.0 };
         self.now + elapsed_ms * 1_000.0 * self.rate()
     }
 
     /// Whether time runs as fast as the machine can simulate.
-    pub(crate) fn is_free(&self) -> bool {
+    pub fn is_free(&self) -> bool {
         self.rate().is_infinite()
     }
 
     /// Measures the speed after a frame of `elapsed_ms`.
-    pub(crate) fn measure(&mut self, elapsed_ms: f64) {
+    fn measure(&mut self, elapsed_ms: f64) {
         let gauge = &mut self.gauge;
         gauge.elapsed_ms += elapsed_ms;
         if self.now < gauge.start_micros || gauge.elapsed_ms > 4.0 * GAUGE_MS {
@@ -168,7 +241,7 @@ impl Clock {
     }
 
     /// The measured speed, if time runs as fast as the machine can simulate.
-    pub(crate) fn measured_speed(&self) -> Option<u64> {
+    pub fn measured_speed(&self) -> Option<u64> {
         self.gauge.speed.filter(|_| self.is_free())
     }
 
@@ -191,12 +264,12 @@ impl Clock {
     }
 
     /// Resets the waiting time: no command is waiting.
-    pub(crate) fn rest(&mut self) {
+    pub fn rest(&mut self) {
         self.waited_ms = 0.0;
     }
 
     /// Whether time runs faster for a waiting command.
-    pub(crate) fn hurries(&self) -> bool {
+    pub fn hurries(&self) -> bool {
         self.waited_ms > if self.is_slow_motion() { STORY_PATIENCE_MS } else { PATIENCE_MS }
     }
 }
