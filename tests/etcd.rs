@@ -12,6 +12,7 @@ mod normalise;
 
 use std::path::{Path, PathBuf};
 
+use cli::output::Overwrite;
 use cli::run::{Remarks, RunOptions, run};
 use sim::member::Release;
 
@@ -129,6 +130,7 @@ fn simulated(recording: &Recording) -> Vec<Block> {
         trace: None,
         log: None,
         history: None,
+        overwrite: Overwrite::default(),
         remarks: Remarks::LeftOut,
         script: recording.script.clone(),
     };

@@ -11,6 +11,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use cli::output::Overwrite;
 use cli::run::{Remarks, RunOptions, run};
 use lab::session::{Given, Opening, Progress, Session};
 use script::parse_script;
@@ -132,8 +133,17 @@ fn exit_status(name: &str, text: &str, seed: u64) -> u8 {
     let script = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name).with_extension("lab");
     fs::write(&script, text).expect("cargo keeps a folder for tests");
     let (trace, history, remarks) = (None, None, Remarks::LeftOut);
-    let options =
-        RunOptions { nodes: 3, seed, etcd: None, trace, log: None, history, remarks, script };
+    let options = RunOptions {
+        nodes: 3,
+        seed,
+        etcd: None,
+        trace,
+        log: None,
+        history,
+        overwrite: Overwrite::default(),
+        remarks,
+        script,
+    };
     run(&options, &mut Vec::new(), &mut Vec::new()).expect("the script can be read")
 }
 

@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use cli::output::Overwrite;
 use cli::run::{Remarks, RunOptions, run};
 use sim::member::Release;
 
@@ -29,6 +30,7 @@ fn transcript(script: &Path) -> (String, u8) {
         trace: None,
         log: None,
         history: None,
+        overwrite: Overwrite::default(),
         remarks: Remarks::LeftOut,
         script: script.to_owned(),
     };

@@ -1,6 +1,5 @@
 //! `lab lessons`: what authors and teachers do with the folder of a course.
 
-use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
@@ -9,6 +8,20 @@ use lessons::{LessonError, Parcel, load_all, load_course, load_glossary, teacher
 
 use crate::homework::{VerifyOptions, verify};
 use crate::link;
+use crate::output::{self, Kind, Overwrite};
+
+const PARCEL: Kind = Kind {
+    name: "a lesson from `lab lessons pack`",
+    matches: |file| {
+        let parcel = serde_json::from_str::<serde_json::Value>(&output::start(file, 4_000_000));
+        parcel.is_ok_and(|parcel| parcel["format"] == "Raft Lab lesson")
+    },
+};
+
+const PRINT: Kind = Kind {
+    name: "a page from `lab lessons print`",
+    matches: |file| lessons::is_teachers_print(&output::start(file, 100_000)),
+};
 
 /// The commands.
 #[derive(Subcommand)]
@@ -42,6 +55,9 @@ pub enum Command {
         /// Prints a link to the site at this address, instead of writing a file.
         #[arg(long, value_name = "ADDRESS")]
         link: Option<String>,
+        /// Whether it may replace any file.
+        #[command(flatten)]
+        overwrite: Overwrite,
     },
     /// Writes the course as one page for teachers, with solutions and answers.
     Print {
@@ -51,6 +67,9 @@ pub enum Command {
         /// The page.
         #[arg(long, default_value = "teacher.html")]
         out: PathBuf,
+        /// Whether it may replace any file.
+        #[command(flatten)]
+        overwrite: Overwrite,
     },
     /// Replays the work that readers have handed in, and says who reached which goal.
     ///
@@ -68,6 +87,9 @@ pub enum Command {
         /// Writes a table of the whole class to this file.
         #[arg(long, value_name = "FILE")]
         csv: Option<PathBuf>,
+        /// Whether it may replace any file.
+        #[command(flatten)]
+        overwrite: Overwrite,
     },
 }
 
@@ -91,26 +113,37 @@ impl Command {
                     folder.display()
                 )?;
             }
-            Command::Pack { slug, folder, link } => {
-                pack(&find(folder)?, &slug, link.as_deref(), said)?;
+            Command::Pack { slug, folder, link, overwrite } => {
+                pack(&find(folder)?, &slug, link.as_deref(), overwrite, said)?;
             }
-            Command::Print { folder, out } => {
+            Command::Print { folder, out, overwrite } => {
                 let folder = find(folder)?;
                 let title = load_course(&folder).map_err(invalid)?.title;
-                write(&out, teachers_print(&title, &load_all(&folder).map_err(invalid)?)?)?;
+                let page = teachers_print(&title, &load_all(&folder).map_err(invalid)?)?;
+                overwrite.write(&out, PRINT, page)?;
                 writeln!(said, "{}: open it in a browser, and print it", out.display())?;
             }
-            Command::Verify { files, folder, lesson, csv } => {
+            Command::Verify { files, folder, lesson, csv, overwrite } => {
                 let course = load_all(&find(folder)?).map_err(invalid)?;
                 let course: Vec<_> = course.into_iter().map(|lesson| lesson.data).collect();
-                return verify(&course, &VerifyOptions { files, only: lesson, csv }, said);
+                return verify(
+                    &course,
+                    &VerifyOptions { files, only: lesson, csv, overwrite },
+                    said,
+                );
             }
         }
         Ok(true)
     }
 }
 
-fn pack(folder: &Path, slug: &str, site: Option<&str>, said: &mut impl Write) -> io::Result<()> {
+fn pack(
+    folder: &Path,
+    slug: &str,
+    site: Option<&str>,
+    overwrite: Overwrite,
+    said: &mut impl Write,
+) -> io::Result<()> {
     let all = load_all(folder).map_err(invalid)?;
     let lesson = all.iter().find(|lesson| lesson.data.id == slug || lesson.folder == slug);
     let missing = || io::Error::other(format!("{} has no lesson {slug}", folder.display()));
@@ -123,7 +156,7 @@ fn pack(folder: &Path, slug: &str, site: Option<&str>, said: &mut impl Write) ->
     let text = parcel.map_err(io::Error::other)?.json();
     let Some(site) = site else {
         let file = format!("{}.lesson.json", lesson.data.id);
-        write(Path::new(&file), text)?;
+        overwrite.write(Path::new(&file), PARCEL, text)?;
         return writeln!(said, "{file}: the page open-lesson.html of any Raft Lab site opens it");
     };
     let fragment = link::fragment("#lesson=", &text).map_err(|_| {
@@ -138,11 +171,6 @@ fn find(folder: PathBuf) -> io::Result<PathBuf> {
     let beside = std::env::current_exe()?.canonicalize()?.with_file_name(&folder);
     let missing = format!("there is no folder {}: name the course with --folder", folder.display());
     [folder, beside].into_iter().find(|it| it.is_dir()).ok_or_else(|| io::Error::other(missing))
-}
-
-/// Writes a file. The error names it.
-pub(crate) fn write(path: &Path, data: impl AsRef<[u8]>) -> io::Result<()> {
-    fs::write(path, data).map_err(|error| io::Error::other(format!("{}: {error}", path.display())))
 }
 
 fn invalid(errors: Vec<LessonError>) -> io::Error {

@@ -13,6 +13,8 @@ use std::path::{Path, PathBuf};
 use lab::lesson::LessonData;
 
 use self::marks::Marker;
+use self::report::TABLE;
+use crate::output::{self, Overwrite};
 
 /// What to verify.
 #[derive(Debug)]
@@ -23,6 +25,8 @@ pub struct VerifyOptions {
     pub only: Vec<String>,
     /// Where the table is written.
     pub csv: Option<PathBuf>,
+    /// Whether the table may replace any file.
+    pub overwrite: Overwrite,
 }
 
 /// Levels of folders that are searched. Learning platforms make a folder for each person.
@@ -32,6 +36,7 @@ const DEPTH_MAX: usize = 3;
 ///
 /// # Errors
 /// The course lacks a lesson that was asked for, there is no file, or output cannot be written.
+/// An earlier table stays if a file cannot be opened, or if none has any work.
 pub fn verify(
     course: &[LessonData],
     options: &VerifyOptions,
@@ -49,9 +54,15 @@ pub fn verify(
         collect(path, 0, &mut files)?;
     }
     // The table of an earlier call may be among them.
-    files.retain(|file| file.extension().is_none_or(|extension| extension != "csv"));
+    files.retain(|file| file.extension().is_none_or(|it| it != "csv") && !TABLE.has(file));
     if files.is_empty() {
         return Err(io::Error::other("there is no file to verify"));
+    }
+    if let Some(table) = &options.csv {
+        options.overwrite.check(table, TABLE, &files)?;
+        for file in files.iter().filter(|file| !file.exists() || file.is_file()) {
+            fs::File::open(file).map_err(|error| output::named(file, &error))?;
+        }
     }
     let mut marker = Marker::new(course, &options.only);
     let sheets: Vec<_> = files.iter().map(|file| marker.mark(file)).collect();
@@ -69,7 +80,12 @@ pub fn verify(
     let class = report::Class::new(lessons, &sheets);
     class.write_text(out)?;
     if let Some(path) = &options.csv {
-        crate::course::write(path, class.table()?)?;
+        out.flush()?;
+        if output::has_content(path) && sheets.iter().all(|sheet| sheet.error.is_some()) {
+            let message = format!("no file has any work, so {} stays as it is", path.display());
+            return Err(io::Error::other(message));
+        }
+        options.overwrite.write(path, TABLE, class.table()?)?;
     }
     Ok(sheets.iter().all(|sheet| !sheet.has_failed()))
 }

@@ -9,6 +9,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 use cli::engine::run_on_etcd;
 use cli::fuzz::{FuzzOptions, fuzz, print_scripts};
 use cli::link;
+use cli::output::Overwrite;
 use cli::repl::repl;
 use cli::run::{Remarks, RunOptions, run};
 use lab::session::Opening;
@@ -47,7 +48,7 @@ enum Command {
     #[command(subcommand)]
     Lessons(cli::course::Command),
     /// Makes a static site of a course of your own.
-    #[cfg(feature = "site")]
+    #[cfg(feature = "preview")]
     #[command(subcommand)]
     Site(cli::site::Command),
     /// Looks for a run that breaks something; prints it as a script that `lab run` replays.
@@ -118,6 +119,8 @@ struct Run {
     /// Writes every call and return to this file, as JSON lines.
     #[arg(long)]
     history: Option<PathBuf>,
+    #[command(flatten)]
+    overwrite: Overwrite,
     /// Writes remarks to standard error.
     #[arg(short, long)]
     verbose: bool,
@@ -212,6 +215,7 @@ fn execute(command: Command) -> io::Result<u8> {
                 trace: options.trace,
                 log: options.log,
                 history: options.history,
+                overwrite: options.overwrite,
                 remarks: if options.verbose { Remarks::Written } else { Remarks::LeftOut },
                 script: options.script,
             };
@@ -224,11 +228,11 @@ fn execute(command: Command) -> io::Result<u8> {
         Command::Repl { nodes, seed } => repl(nodes, seed, &mut out),
         #[cfg(unix)]
         Command::StandGuard { folder } => {
-            cli::engine::stand_guard(&folder);
+            cli::engine::stand_guard(&folder)?;
             Ok(0)
         }
         Command::Lessons(command) => finish(command.run(&mut out)?, &mut out),
-        #[cfg(feature = "site")]
+        #[cfg(feature = "preview")]
         Command::Site(command) => finish(command.run(&mut out)?, &mut out),
         Command::Fuzz(options) => {
             let only_print = options.print;

@@ -15,6 +15,8 @@ use lab::session::{Given, Opening, Progress, Session, Traced};
 use lessons::input;
 use sim::member::Release;
 
+use crate::output::{self, Kind, Overwrite};
+
 /// Events between two looks at what there is to print.
 const SLICE: u32 = 4_096;
 
@@ -34,6 +36,8 @@ pub struct RunOptions {
     pub log: Option<PathBuf>,
     /// Where every call and return goes, as JSON lines.
     pub history: Option<PathBuf>,
+    /// Whether those files may replace any file.
+    pub overwrite: Overwrite,
     /// Whether remarks go to standard error.
     pub remarks: Remarks,
     /// The script; `-` is standard input.
@@ -71,7 +75,6 @@ pub fn run(options: &RunOptions, out: &mut dyn Write, err: &mut dyn Write) -> io
             return Ok(EXIT_BAD_SCRIPT);
         }
     };
-    let mut files = Files::create(options)?;
     let usual = if Session::is_saved(&text) { Release::default() } else { Release::NEWEST };
     let opening = Opening {
         nodes: options.nodes,
@@ -82,6 +85,7 @@ pub fn run(options: &RunOptions, out: &mut dyn Write, err: &mut dyn Write) -> io
     };
     let mut session = Session::new(opening)
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error.to_string()))?;
+    let mut files = Files::create(options)?;
     session.keep_trace();
     if Session::is_saved(&text) {
         session.run_saved(&text, lines);
@@ -209,6 +213,18 @@ pub(crate) fn print_output(
     Ok(())
 }
 
+/// A trace, a history or a log, by its first line.
+const RECORD: Kind = Kind {
+    name: "a trace, history or log from `lab run`",
+    matches: |file| {
+        let start = output::start(file, 200);
+        let log = start.strip_prefix('n').map(|it| it.trim_start_matches(char::is_numeric));
+        start.starts_with(r#"{"format":"raft-lab-trace","#)
+            || (start.starts_with(r#"{"call":"#) && start.contains(r#","time_us":"#))
+            || log.is_some_and(|it| it.starts_with(r#" {"level":"#) && it.contains(r#""ts":"197"#))
+    },
+};
+
 /// The files that a run writes besides its transcript, and what the clients' histories say.
 struct Files {
     trace: Option<BufWriter<File>>,
@@ -222,11 +238,25 @@ struct Files {
 
 impl Files {
     fn create(options: &RunOptions) -> io::Result<Files> {
-        let create = |path: &Option<PathBuf>| -> io::Result<Option<BufWriter<File>>> {
-            path.as_ref().map(|path| File::create(path).map(BufWriter::new)).transpose()
-        };
-        let (trace, history) = (create(&options.trace)?, create(&options.history)?);
-        Ok(Files { trace, history, log: create(&options.log)?, has_base: false, misfit: None })
+        let paths = [&options.trace, &options.history, &options.log];
+        let named: Vec<&PathBuf> = paths.into_iter().flatten().collect();
+        for path in &named {
+            options.overwrite.check(path, RECORD, std::slice::from_ref(&options.script))?;
+        }
+        // None is emptied until all are open.
+        let open = |path: &Option<PathBuf>| path.as_deref().map(output::open).transpose();
+        let files = [open(paths[0])?, open(paths[1])?, open(paths[2])?];
+        for (place, path) in named.iter().enumerate() {
+            if named[..place].iter().any(|other| output::is_same(other, path)) {
+                let message = format!("{} is named twice: use a file for each", path.display());
+                return Err(io::Error::other(message));
+            }
+        }
+        for (file, path) in files.iter().flatten().zip(named) {
+            output::clear(file, path)?;
+        }
+        let [trace, history, log] = files.map(|file| file.map(BufWriter::new));
+        Ok(Files { trace, history, log, has_base: false, misfit: None })
     }
 
     fn write(&mut self, traced: Vec<Traced>) -> io::Result<()> {

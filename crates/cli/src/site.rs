@@ -9,7 +9,17 @@ use std::path::{Path, PathBuf};
 use clap::Subcommand;
 use site::{Audience, Content, Publisher, Scorm, Shell, Site};
 
-use crate::course::write;
+use crate::output::{self, Kind, Overwrite};
+
+const PACKAGE: Kind = Kind { name: "a package from `lab site build`", matches: Scorm::is_package };
+
+const PICTURE: Kind = Kind {
+    name: "a picture from `lab site picture`",
+    matches: |file| site::is_figure(&output::start(file, 2_000)),
+};
+
+/// Maximum number of files that an error names.
+const NAMES_MAX: usize = 8;
 
 /// The commands.
 #[derive(Subcommand)]
@@ -28,6 +38,9 @@ pub enum Command {
         /// The built page, if it is not beside this program.
         #[arg(long)]
         page: Option<PathBuf>,
+        /// Whether it may replace any file.
+        #[command(flatten)]
+        overwrite: Overwrite,
     },
     /// Shows the site on this machine, and every change of the course within a second.
     Serve {
@@ -36,6 +49,9 @@ pub enum Command {
         /// Port on 127.0.0.1.
         #[arg(long, default_value_t = 8080)]
         port: u16,
+        /// Ends when standard input ends. `cargo xtask serve` uses it.
+        #[arg(long, hide = true)]
+        attached: bool,
         /// The built page, if it is not beside this program.
         #[arg(long)]
         page: Option<PathBuf>,
@@ -53,6 +69,9 @@ pub enum Command {
         /// A line that runs first. May be given several times.
         #[arg(long, value_name = "LINE")]
         script: Vec<String>,
+        /// Whether it may replace any file.
+        #[command(flatten)]
+        overwrite: Overwrite,
     },
 }
 
@@ -71,16 +90,24 @@ impl Command {
     pub fn run(self, said: &mut impl Write) -> io::Result<bool> {
         let with_causes = |error: anyhow::Error| io::Error::other(format!("{error:#}"));
         match self {
-            Command::Build { folder, out, scorm, page } => {
+            Command::Build { folder, out, scorm, page, overwrite } => {
                 let shell = built_page(page.as_deref())?;
                 let Some(content) = read_checked(&folder, said)? else { return Ok(false) };
-                writeln!(said, "{}", build(&shell, &content, out, scorm).map_err(with_causes)?)?;
+                let built = build(&shell, &content, out, scorm, overwrite);
+                writeln!(said, "{}", built.map_err(with_causes)?)?;
             }
-            Command::Serve { folder, port, page } => {
+            Command::Serve { folder, port, attached, page } => {
+                if attached {
+                    std::thread::spawn(|| {
+                        let _ = io::copy(&mut io::stdin(), &mut io::sink());
+                        std::process::exit(0);
+                    });
+                }
                 serve::serve(&built_page(page.as_deref())?, &folder, port, said)?;
             }
-            Command::Picture { out, nodes, seed, script } => {
-                write(&out, site::figure(nodes, seed, &script.join("\n")).map_err(with_causes)?)?;
+            Command::Picture { out, nodes, seed, script, overwrite } => {
+                let picture = site::figure(nodes, seed, &script.join("\n"));
+                overwrite.write(&out, PICTURE, picture.map_err(with_causes)?)?;
             }
         }
         Ok(true)
@@ -130,20 +157,52 @@ fn build(
     content: &Content,
     mut out: PathBuf,
     scorm: Option<Scorm>,
+    overwrite: Overwrite,
 ) -> anyhow::Result<String> {
     let lessons = match content.lessons().len() {
         1 => "1 lesson".to_owned(),
         count => format!("{count} lessons"),
     };
     let Some(scorm) = scorm else {
-        publish(shell, content, Audience::Readers)?.write(&out)?;
+        let site = publish(shell, content, Audience::Readers)?;
+        let foreign = site.foreign_files(&out)?;
+        if !overwrite.force {
+            check_folder(shell, &out, &foreign)?;
+        }
+        site.write(&out)?;
         return Ok(format!("{}: a site with {lessons}, ready for any static host", out.display()));
     };
     if out.extension().is_none_or(|extension| extension != "zip") {
         out.add_extension("zip");
     }
-    write(&out, scorm.package(publish(shell, content, Audience::Platform)?, content)?)?;
+    let package = scorm.package(publish(shell, content, Audience::Platform)?, content)?;
+    overwrite.write(&out, PACKAGE, package)?;
     Ok(format!("{}: a SCORM {} package with {lessons}", out.display(), scorm.name()))
+}
+
+/// Refuses to write a site into the built page, or over `foreign` files.
+fn check_folder(shell: &Shell, out: &Path, foreign: &[String]) -> anyhow::Result<()> {
+    let page = shell.folder().canonicalize()?;
+    let existing = std::path::absolute(out)?.ancestors().find_map(|it| it.canonicalize().ok());
+    if existing.is_some_and(|folder| folder.starts_with(page)) {
+        anyhow::bail!(
+            "{} is in the built page, which this command reads. Nothing was written. \
+             Name another folder with --out",
+            out.display()
+        );
+    }
+    if foreign.is_empty() {
+        return Ok(());
+    }
+    let mut names = foreign[..foreign.len().min(NAMES_MAX)].join(", ");
+    if foreign.len() > NAMES_MAX {
+        names += &format!(" and {} more", foreign.len() - NAMES_MAX);
+    }
+    anyhow::bail!(
+        "{} has files that `lab site build` didn't write, or that were changed since: {names}. \
+         Nothing was written. Name another folder with --out, or add --force to replace them",
+        out.display()
+    )
 }
 
 fn publish<'a>(

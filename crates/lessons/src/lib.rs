@@ -33,5 +33,5 @@ pub use lesson::{Block, Lesson, LessonError, LessonFile, Script};
 pub use load::{load_all, load_glossary};
 pub use parcel::Parcel;
 pub use parts::home_list_html;
-pub use print::teachers_print;
+pub use print::{is_teachers_print, teachers_print};
 pub use scaffold::{new_lesson, new_short_lesson};

@@ -42,6 +42,13 @@ pub fn teachers_print(title: &str, lessons: &[Lesson]) -> io::Result<String> {
     Ok(out + "</main></body></html>\n")
 }
 
+/// Whether this is the start of a page from [`teachers_print`].
+pub fn is_teachers_print(start: &str) -> bool {
+    start.starts_with("<!doctype html>")
+        && start.contains(": solutions and answers</title>")
+        && start.contains("</h1><p>For teachers: with hints, solutions and answers.</p>")
+}
+
 /// Changes the inside of a tag: nothing is hidden, and names are unique in the whole course.
 fn for_paper(tag: &str, lesson: &Lesson, lessons: &[Lesson]) -> io::Result<String> {
     let mut tag = tag.strip_suffix(" hidden").unwrap_or(tag).to_owned();

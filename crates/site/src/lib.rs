@@ -6,17 +6,24 @@
 //!
 //! Start reading at [`Site::of`].
 
+#[cfg(feature = "publish")]
+mod archive;
+mod folder;
 mod glossary;
 mod head;
 mod look;
 mod offline;
 mod pages;
 mod preview;
+#[cfg(feature = "publish")]
+mod raster;
 mod releases;
 mod scorm;
 mod search;
 mod shell;
 mod template;
+#[cfg(not(feature = "publish"))]
+mod unpublished;
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -28,13 +35,15 @@ use lessons::{
 };
 
 pub use head::Publisher;
-pub use preview::figure;
+pub use preview::{figure, is_figure};
 pub use scorm::Scorm;
 pub use shell::{Shell, TEMPLATE, fingerprint};
 pub use template::{attribute, tags};
 
 use pages::Pages;
 use preview::Painter;
+#[cfg(not(feature = "publish"))]
+use {unpublished as archive, unpublished as raster};
 
 /// Whom a site is written for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,20 +180,6 @@ impl Site<'_> {
         names.sort();
         names.dedup();
         names
-    }
-
-    /// Writes all files into a folder. Other files there stay.
-    ///
-    /// # Errors
-    /// A file cannot be written.
-    pub fn write(&self, folder: &Path) -> Result<()> {
-        for name in self.names() {
-            let path = folder.join(name);
-            fs::create_dir_all(path.parent().context("a file has a folder")?)?;
-            fs::write(&path, self.read(name)?)
-                .with_context(|| format!("cannot write {}", path.display()))?;
-        }
-        Ok(())
     }
 }
 

@@ -31,6 +31,13 @@ pub(crate) fn list_files(worker: &str, files: &BTreeMap<String, u64>) -> Result<
     fill(&worker, "const FILES = [];", &format!("const FILES = {names};"))
 }
 
+/// The files that [`list_files`] wrote into a service worker.
+pub(crate) fn listed_files(worker: &str) -> Vec<String> {
+    let list =
+        worker.lines().find_map(|line| line.strip_prefix("const FILES = ")?.strip_suffix(';'));
+    list.and_then(|list| serde_json::from_str(list).ok()).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -3,25 +3,21 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use anyhow::{Context, Result, anyhow};
-use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::fontdb::Database;
-use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree};
+use anyhow::{Result, anyhow};
 
 use super::escape;
+use super::raster::Raster;
 use super::shell::Shell;
 
 /// The colours of the page.
 const TOKENS: &str = include_str!("../../../static/css/tokens.css");
-/// The fonts that the pictures use, in the page's `fonts/`.
-const FONTS: [&str; 3] = ["inter", "source-serif-4", "jetbrains-mono"];
 /// Number of letters that fit into a line of the title, and of the text below it.
 const TITLE_LETTERS: usize = 15;
 const TEXT_LETTERS: usize = 32;
 
 /// Draws the pictures of all pages.
 pub(crate) struct Painter {
-    fonts: FontdbResolver,
+    raster: Raster,
     style: String,
 }
 
@@ -31,15 +27,7 @@ impl Painter {
     /// # Errors
     /// One is missing, or cannot be read.
     pub(crate) fn new(shell: &Shell) -> Result<Painter> {
-        let mut fonts = Database::new();
-        for name in FONTS {
-            let packed = shell.read(&format!("fonts/{name}.woff2"))?;
-            let font = wuff::decompress_woff2(&packed)
-                .map_err(|error| anyhow!("cannot unpack the font {name}: {error:?}"))?;
-            fonts.load_font_data(font);
-        }
-        let fonts = FontdbResolver::new(move || fonts);
-        Ok(Painter { fonts, style: style(&colours(TOKENS)) })
+        Ok(Painter { raster: Raster::new(shell)?, style: style(&colours(TOKENS)) })
     }
 
     /// Draws one picture as PNG. `stage` has the SVG elements of the cluster.
@@ -60,11 +48,7 @@ impl Painter {
             self.style,
             words(label, title, text)
         );
-        let resolvers = Resolvers { font: &self.fonts, ..Resolvers::default() };
-        let tree = Tree::from_str(&svg, &Options::default(), &resolvers)?;
-        let mut picture = Pixmap::new(1200, 630).context("no memory for a picture")?;
-        resvg::render(&tree, Transform::identity(), &mut picture.as_mut());
-        Ok(picture.encode_png()?)
+        self.raster.png(&svg)
     }
 }
 
@@ -92,6 +76,12 @@ pub fn figure(nodes: u8, seed: u64, script: &str) -> Result<String> {
          <style>{style}</style><rect class=\"ground\" width=\"800\" height=\"{height}\"/>{text}\
          <svg y=\"{top}\" width=\"800\" height=\"630\">{stage}</svg></svg>\n"
     ))
+}
+
+/// Whether this is the start of a file from [`figure`].
+pub fn is_figure(start: &str) -> bool {
+    start.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 800 ")
+        && start.contains(".node-disc")
 }
 
 /// The left side: a label, the title, and a text below it.
@@ -196,13 +186,16 @@ const HUE: &str = "
 .node[data-state=crashed] .node-disc, .node[data-state=crashed] .node-term rect { stroke: var(line-strong) }
 ";
 
-#[cfg(test)]
+#[cfg(all(test, feature = "publish"))]
 mod tests {
     use std::fs;
     use std::path::Path;
 
+    use resvg::tiny_skia::Pixmap;
+
     use super::*;
     use crate::TEMPLATE;
+    use crate::raster::FONTS;
 
     #[test]
     fn breaks_a_title_between_words() {

@@ -4,15 +4,13 @@
 //! shows the course in a frame, and reports each goal as an objective (`scorm.js`).
 
 use std::fmt::Write as _;
-use std::io::{Cursor, Write};
+use std::fs::File;
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
 
 use super::template::fill;
-use super::{Content, Site, escape, fingerprint};
+use super::{Content, Site, archive, escape, fingerprint};
 
 /// No lesson's page has an underscore in its name.
 const START: &str = "scorm_start.html";
@@ -46,12 +44,13 @@ impl Scorm {
         site.add("scorm.js", include_bytes!("scorm.js").to_vec());
         let manifest = self.manifest(&content.course.title, &site.names());
         site.add("imsmanifest.xml", manifest.into_bytes());
-        let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-        for name in site.names() {
-            zip.start_file(name.as_str(), SimpleFileOptions::default())?;
-            zip.write_all(&site.read(name)?)?;
-        }
-        Ok(zip.finish()?.into_inner())
+        archive::pack(&site)
+    }
+
+    /// Whether this file is a package from [`Scorm::package`].
+    pub fn is_package(file: File) -> bool {
+        let manifest = archive::unpack(file, "imsmanifest.xml");
+        manifest.is_some_and(|start| start.contains("<manifest identifier=\"raft-lab-"))
     }
 
     fn start_page(self, content: &Content) -> Result<String> {

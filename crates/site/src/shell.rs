@@ -52,6 +52,11 @@ impl Shell {
         Ok(fs::write(folder.join(TEMPLATE), &self.template)?)
     }
 
+    /// The folder that it was read from.
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+
     pub(crate) fn template(&self) -> &str {
         &self.template
     }

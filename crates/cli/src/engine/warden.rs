@@ -67,7 +67,15 @@ impl Drop for Warden {
 }
 
 /// What the warden does: listens until there is nobody to listen to, then clears up.
-pub fn stand_guard(folder: &Path) {
+///
+/// # Errors
+/// The folder isn't that of a run. Nothing is removed then.
+pub fn stand_guard(folder: &Path) -> io::Result<()> {
+    let name = folder.file_name().and_then(|name| name.to_str()?.strip_prefix("raft-lab-"));
+    let is_numbered = name.is_some_and(|it| it.bytes().all(|c| c.is_ascii_digit() || c == b'-'));
+    if !is_numbered || folder.parent() != Some(&std::env::temp_dir()) {
+        return Err(io::Error::other(format!("{} isn't the folder of a run", folder.display())));
+    }
     for process in left_over(io::stdin().lock()) {
         let pid = i32::try_from(process).ok().and_then(Pid::from_raw);
         if let Some(pid) = pid {
@@ -81,9 +89,10 @@ pub fn stand_guard(folder: &Path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {
                 std::thread::sleep(Duration::from_millis(20));
             }
-            Ok(()) | Err(_) => return,
+            Ok(()) | Err(_) => break,
         }
     }
+    Ok(())
 }
 
 /// The processes that were announced and not taken back.

@@ -18,16 +18,26 @@ fn options(seeds: (u64, u64), steps: u64) -> FuzzOptions {
     }
 }
 
-/// Proves (issue "Shown", 4 and 5): Raft's safety under every kind of fault, its liveness after
-/// them, and linearizability of what clients were told; and that every fault really struck.
 #[test]
 fn seeds_hold() {
-    let campaign = campaign(&options((1, 500), 20_000), &|_| {});
+    check_seeds(100);
+}
+
+#[test]
+#[ignore = "takes half a minute: cargo xtask test long"]
+fn seeds_hold_in_a_long_run() {
+    check_seeds(500);
+}
+
+/// Checks Raft's safety under every kind of fault, its liveness after
+/// them, and linearizability of what clients were told; and that every fault really struck.
+fn check_seeds(seeds: u64) {
+    let campaign = campaign(&options((1, seeds), 20_000), &|_| {});
     if let Some(failure) = &campaign.failure {
         panic!("seed {}: {}\n{}", failure.seed, failure.explanation, failure.script);
     }
     assert_eq!(campaign.never(), []);
-    assert!(campaign.events >= 500 * 20_000);
+    assert!(campaign.events >= seeds * 20_000);
     let Searched { decided, undecided } = campaign.searched;
     assert!(undecided < decided, "{undecided} searches given up, {decided} decided");
 }

@@ -6,11 +6,28 @@ use std::io::{self, Write};
 use lab::lesson::{GoalData, LessonData};
 
 use super::marks::{GoalId, Reached, Sheet};
+use crate::output::{self, Kind};
 
 /// Maximum number of other files that are named for one identical run.
 const TWINS_MAX: usize = 5;
 /// Maximum length of a text that comes from a file, in characters.
 const CHARS_MAX: usize = 300;
+
+/// The table's first columns.
+const HEAD: [&str; 7] = ["name", "file", "result", "reached", "goals", "identical to", "remarks"];
+/// Endings of the names of each goal's columns.
+const GOAL_COLUMNS: [&str; 3] = ["", " lines", " seconds"];
+
+/// A table with our columns and no others: a teacher's own column may hold marks.
+pub(super) const TABLE: Kind = Kind {
+    name: "a table from `lab lessons verify`",
+    matches: |file| {
+        let start = output::start(file, 1_000_000);
+        let names: Vec<&str> = start.lines().next().unwrap_or_default().split(',').collect();
+        let is_goal = |names: &[&str]| GOAL_COLUMNS.map(|it| format!("{}{it}", names[0])) == names;
+        names.strip_prefix(&HEAD).is_some_and(|goals| goals.chunks(3).all(is_goal))
+    },
+};
 
 /// The files of a class, and the lessons that count.
 pub(super) struct Class<'a> {
@@ -107,11 +124,10 @@ impl<'a> Class<'a> {
     pub(super) fn table(&self) -> io::Result<Vec<u8>> {
         // Without the byte order mark, Excel garbles names.
         let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
-        let head = ["name", "file", "result", "reached", "goals", "identical to", "remarks"];
-        let goals = self.goals().flat_map(|(lesson, goal)| {
-            ["", " lines", " seconds"].map(|what| label(lesson, goal) + what)
-        });
-        table.write_record(head.map(str::to_owned).into_iter().chain(goals))?;
+        let goals = self
+            .goals()
+            .flat_map(|(lesson, goal)| GOAL_COLUMNS.map(|what| label(lesson, goal) + what));
+        table.write_record(HEAD.map(str::to_owned).into_iter().chain(goals))?;
         for (place, sheet) in self.sheets.iter().enumerate() {
             let remarks = runs(sheet).flat_map(|((lesson, goal), run)| {
                 run.remarks.iter().map(move |remark| format!("{lesson}/{goal}: {remark}"))

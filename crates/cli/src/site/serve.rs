@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use site::{Audience, Content, Shell, Site, fingerprint};
-use tiny_http::{Header, Request, Response, Server};
+use tiny_http::{Method, Request, Server, StatusCode};
 
 use super::claims::Claims;
 use super::publish;
@@ -101,14 +101,19 @@ fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) -> io::Resul
             Err(_) => (404, b"There is no such page.".to_vec()),
         },
     };
-    let header = |name: &str, value: &str| {
-        Header::from_bytes(name, value).map_err(|()| io::Error::other("an invalid header"))
-    };
-    let response = Response::from_data(data)
-        .with_status_code(status)
-        .with_header(header("Content-Type", media_type(name))?)
-        .with_header(header("Cache-Control", "no-store")?);
-    request.respond(response)
+    // tiny_http can leave a new connection waiting until another one closes, so each answer closes
+    // its own. Its `Response` would drop that header.
+    let (length, kind) = (data.len(), media_type(name));
+    let body = if *request.method() == Method::Head { &[] } else { &data[..] };
+    let mut answer = request.into_writer();
+    write!(
+        answer,
+        "HTTP/1.1 {status} {}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\
+         Cache-Control: no-store\r\nConnection: close\r\n\r\n",
+        StatusCode(status).default_reason_phrase()
+    )?;
+    answer.write_all(body)?;
+    answer.flush()
 }
 
 /// What the page has to know: whether it is out of date, and which claims of the lessons fail.
@@ -174,6 +179,8 @@ fn state(folder: &Path) -> u64 {
     let mut files = Vec::new();
     collect(folder, 0, &mut files);
     files.sort();
+    // Open pages reload when the server starts again, perhaps with another built page.
+    files.push(std::process::id().to_string());
     fingerprint(files.join("\n").as_bytes())
 }
 

@@ -1,0 +1,90 @@
+//! What released versions wrote still opens, whole.
+//!
+//! `compat/COMMIT.json` has the samples of one release: the text of each file, by its name. Never
+//! change them. `browser/tests/compat.test.mjs` opens those that need a browser.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use cli::homework::{VerifyOptions, verify};
+use cli::link::unpack;
+use cli::output::Overwrite;
+use lab::link::{Shared, check_replay};
+use lab::session::{Opening, Progress};
+use lessons::Parcel;
+
+fn samples(release: &str) -> BTreeMap<String, String> {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/compat/{release}.json"));
+    serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap()
+}
+
+/// Replays all samples with this extension, and checks that each has the trace that it was saved with.
+fn replay(extension: &str, read: fn(&str) -> Shared) {
+    for (release, count) in [("14a7d0e", 82), ("3f7e9f6", 42)] {
+        let mut samples = samples(release);
+        samples.retain(|name, _| name.ends_with(extension));
+        assert_eq!(samples.len(), count);
+        for (name, text) in samples {
+            let shared = read(&text);
+            assert!(shared.text.contains("\n# trace hash "), "{release}/{name}");
+            let mut session = shared.open(Opening::default()).unwrap();
+            while session.arrive(10_000) == Progress::Pending {}
+            assert_eq!(check_replay(&shared.text, &session), Ok(()), "{release}/{name}");
+        }
+    }
+}
+
+#[test]
+fn sessions_replay_as_they_were_saved() {
+    replay(".session", |text| Shared::parse_file(text.to_owned()).unwrap());
+}
+
+#[test]
+fn links_replay_as_they_were_made() {
+    replay(".link", |text| unpack(text.trim()).unwrap());
+}
+
+/// Writes the samples of authors and teachers into a folder for one test.
+fn authors(test: &str) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("compat").join(test);
+    for (name, text) in samples("3f7e9f6") {
+        if let Some(name) = name.strip_prefix("authors/") {
+            fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
+            fs::write(folder.join(name), text).unwrap();
+        }
+    }
+    folder
+}
+
+#[test]
+fn homework_gets_the_same_marks_and_replaces_its_old_table() {
+    let folder = authors("homework");
+    let read = |name: &str| fs::read_to_string(folder.join(name)).unwrap();
+    let expected = [read("verify.txt"), read("verify.csv")];
+    let course = lessons::load_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons")).unwrap();
+    let course: Vec<_> = course.into_iter().map(|lesson| lesson.data).collect();
+    let options = VerifyOptions {
+        files: vec![folder.join("work")],
+        only: Vec::new(),
+        csv: Some(folder.join("verify.csv")),
+        overwrite: Overwrite::default(),
+    };
+    let mut report = Vec::new();
+    assert!(verify(&course, &options, &mut report).unwrap());
+    let written = [String::from_utf8(report).unwrap(), read("verify.csv")];
+    let here = folder.join("").display().to_string();
+    assert_eq!(written.map(|text| text.replace(&here, "").replace('\\', "/")), expected);
+}
+
+#[test]
+fn a_course_and_its_packed_lesson_still_work() {
+    let folder = authors("course");
+    let course = lessons::load_all(&folder.join("my-course")).unwrap();
+    assert_eq!((course.len(), lessons::check_all(&course)), (2, vec![]));
+    lessons::load_course(&folder.join("my-course")).unwrap();
+    let packed = fs::read(folder.join("senkyo.lesson.json")).unwrap();
+    let page =
+        Parcel::from_files(vec![("senkyo.lesson.json".to_owned(), packed)]).unwrap().render();
+    assert!(page.unwrap().contains("クラスタは投票でリーダーを選びます"));
+}
