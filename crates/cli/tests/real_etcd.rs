@@ -1,8 +1,5 @@
-//! `lab run --engine etcd` on a real cluster. Skipped, and said aloud, where etcd is not on PATH.
+//! `lab run --engine etcd` on a real cluster. Tests that need etcd on PATH are ignored by default.
 #![cfg(unix)]
-
-#[path = "common/mod.rs"]
-mod common;
 
 use std::ffi::OsString;
 use std::fs::Permissions;
@@ -11,7 +8,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
-use common::has_etcd;
 use testkit::free_port;
 
 fn script(name: &str, text: &str) -> PathBuf {
@@ -43,10 +39,8 @@ fn processes_with(word: &str) -> usize {
 /// Proves: a script runs on a real cluster as on the simulator: writes, reads, faults, jobs,
 /// variables, predicates; and nothing is left of it.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn a_script_runs_on_a_real_cluster() {
-    if !has_etcd() {
-        return;
-    }
     let source = "until leader\netcdctl put name john\netcdctl --endpoints=n2 get name\n\
         etcdctl watch name &\nadvance 500ms\nexport WHO='joe black'\netcdctl put name \"$WHO\"\n\
         kill %1\ncrash follower\nassert down = 1 and leader and not quorum lost\n\
@@ -74,10 +68,8 @@ fn a_script_runs_on_a_real_cluster() {
 /// Proves: if lab is killed in the middle, and cannot clear up, no process and no file of it stays;
 /// not even one that is paused.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn nothing_outlives_a_killed_lab() {
-    if !has_etcd() {
-        return;
-    }
     let source = "until leader\netcdctl watch a &\npause n2\nadvance 60s\n";
     let mut lab = lab_command(&script("killed.lab", source));
     let mut lab = lab.stdout(Stdio::null()).spawn().expect("lab runs");
@@ -191,10 +183,8 @@ const WAYS_OUT: [&str; 18] = [
 /// Proves: a script cannot name another etcd or a file elsewhere. It is refused as a whole, with the
 /// reason, and the other etcd stays as it was.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn rejects_scripts_that_reach_another_etcd() {
-    if !has_etcd() {
-        return;
-    }
     let bystander = Bystander::start("named");
     let before = bystander.state();
     for way in WAYS_OUT {
@@ -215,7 +205,7 @@ fn rejects_scripts_that_reach_another_etcd() {
 fn careful_etcdctl(folder: &Path) -> OsString {
     let path = std::env::var_os("PATH").expect("there is a PATH");
     let real = std::env::split_paths(&path).map(|folder| folder.join("etcdctl"));
-    let real = real.into_iter().find(|file| file.is_file()).expect("has_etcd found it");
+    let real = real.into_iter().find(|file| file.is_file()).expect("etcdctl is on PATH");
     let program = format!(
         "#!/bin/sh\n{{ echo \"etcdctl $*\"; env | grep ^ETCDCTL_; }} >>'{}'\n\
          case \"$ETCDCTL_ENDPOINTS $*\" in\n\
@@ -240,10 +230,8 @@ fn path_with(folder: &Path, program: &str) -> OsString {
 /// Proves: an etcdctl of another version is not given a line that 3.5.1 cannot read, since nobody has
 /// checked what it would do.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn other_versions_get_only_lines_that_were_checked() {
-    if !has_etcd() {
-        return;
-    }
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("other-version");
     std::fs::create_dir_all(&folder).expect("it can be made");
     let calls = folder.join("calls");
@@ -261,10 +249,8 @@ fn other_versions_get_only_lines_that_were_checked() {
 /// Proves: `lock` runs etcdctl on the script's own cluster and finds no program but three, as on the
 /// simulator; variables around `lab` that name another etcd change nothing.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn lock_stays_in_its_own_cluster() {
-    if !has_etcd() {
-        return;
-    }
     let bystander = Bystander::start("near");
     let before = bystander.state();
     let touched = bystander.folder.join("touched").display().to_string();

@@ -1,12 +1,10 @@
 //! Runs the commands of lesson 10 about certificates, the compose file, backup and restore on real
 //! etcds.
 
-use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use widgets::deploy::{Plan, Tls, Unit};
 
-use crate::common::has_etcd;
 use crate::lesson;
 use crate::place::{PATIENCE, Place};
 
@@ -14,36 +12,20 @@ use crate::place::{PATIENCE, Place};
 pub(crate) const FLAGS: [&str; 6] =
     ["--cacert", "ca.crt", "--cert", "server.crt", "--key", "server.key"];
 
-/// Whether openssl supports the lesson's commands; otherwise reports that the test is skipped.
-pub(crate) fn has_openssl() -> bool {
-    let mut command = Command::new("openssl");
-    let output = command.arg("version").stdin(Stdio::null()).output();
-    let version = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned());
-    let there = version.is_ok_and(|version| version.starts_with("OpenSSL 3"));
-    if !there {
-        eprintln!("SKIPPED: there is no OpenSSL 3 on PATH");
-    }
-    there
-}
-
 /// The plan behind the lesson's unit file.
 fn plan() -> Plan {
     Plan { token: "etcd-lesson".to_owned(), tls: Some(Tls::default()), ..Plan::default() }
 }
 
-/// Members with the flags of their unit files and the lesson's certificates; `None` without the
-/// required programs.
-fn cluster(name: &str, change: impl Fn(String) -> String) -> Option<(Place, Vec<Unit>)> {
-    if !has_etcd() || !has_openssl() {
-        return None;
-    }
+/// Members with the flags of their unit files and the lesson's certificates.
+fn cluster(name: &str, change: impl Fn(String) -> String) -> (Place, Vec<Unit>) {
     let plan = plan();
     let units: Vec<Unit> =
         plan.units().iter().map(|unit| Unit::parse(&plan.service(unit))).collect();
     let mut place = Place::new(name, &plan);
     place.make_certificates(change);
     start(&mut place, &units);
-    Some((place, units))
+    (place, units)
 }
 
 fn start(place: &mut Place, units: &[Unit]) {
@@ -92,8 +74,9 @@ fn matches_the_unit_file_in_the_lesson() {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn accepts_only_clients_with_certificates() {
-    let Some((place, _)) = cluster("certificates", |lines| lines) else { return };
+    let (place, _) = cluster("certificates", |lines| lines);
     let (command, expected) = lesson::console("server.key member list");
     let arguments: Vec<&str> = command.split_whitespace().skip(1).collect();
     assert_eq!(arguments[..6], FLAGS);
@@ -114,6 +97,7 @@ fn accepts_only_clients_with_certificates() {
 
 /// Proves: the other members reject it, too, and `endpoint health` does not notice.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn rejects_a_server_certificate_from_a_client() {
     let for_servers = |lines: String| {
         let (before, after) = lines.split_once("\ndone").expect("a loop");
@@ -121,7 +105,7 @@ fn rejects_a_server_certificate_from_a_client() {
         let before = before.replace("serverAuth, clientAuth", "$use");
         format!("{}{after}", before.replace("; do\n", &format!("; do\n{other}\n")) + "\ndone")
     };
-    let Some((place, _)) = cluster("servers-only", for_servers) else { return };
+    let (place, _) = cluster("servers-only", for_servers);
     let message = lesson::block("incompatible key usage");
     place.in_log(0, |line| {
         let pieces = lesson::pieces(message);
@@ -131,8 +115,9 @@ fn rejects_a_server_certificate_from_a_client() {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn restores_a_backup_into_a_new_cluster() {
-    let Some((mut place, mut units)) = cluster("restore", |lines| lines) else { return };
+    let (mut place, mut units) = cluster("restore", |lines| lines);
     asked(&place, &["put", "name", "john"]);
     let revision = |fields: &str| {
         let number = fields.lines().find_map(|line| line.strip_prefix("\"Revision\" : "));

@@ -3,8 +3,7 @@
 use widgets::deploy::{Machine, Plan, Tls, Unit};
 use yaml_rust2::{Yaml, YamlLoader};
 
-use crate::certificates::{FLAGS, has_openssl};
-use crate::common::has_etcd;
+use crate::certificates::FLAGS;
 use crate::place::Place;
 
 fn read(plan: &Plan) -> Yaml {
@@ -53,10 +52,8 @@ fn parses_as_valid_yaml() {
 
 /// Each process has the addresses of one machine in place of a container's name.
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn starts_a_healthy_cluster_with_the_commands_of_the_compose_file() {
-    if !has_etcd() || !has_openssl() {
-        return;
-    }
     let plan = Plan { tls: Some(Tls::default()), ..Plan::default() };
     let compose = read(&plan);
     let units = plan.machines.iter().map(|machine| {

@@ -3,8 +3,7 @@
 use widgets::deploy::{Machine, Plan, Tls, Unit};
 use yaml_rust2::{Yaml, YamlLoader};
 
-use crate::certificates::{FLAGS, has_openssl};
-use crate::common::has_etcd;
+use crate::certificates::FLAGS;
 use crate::place::Place;
 
 /// What the file of a member says about etcd.
@@ -48,10 +47,8 @@ fn parses_as_valid_yaml() {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn starts_a_healthy_cluster_with_the_arguments_of_the_files() {
-    if !has_etcd() || !has_openssl() {
-        return;
-    }
     let plan = Plan { tls: Some(Tls::default()), ..Plan::default() };
     let mut place = Place::new("kubeadm", &plan);
     place.make_certificates(|lines| lines);

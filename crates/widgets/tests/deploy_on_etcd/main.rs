@@ -1,13 +1,12 @@
 //! Runs the output of `widgets::deploy` on real etcds, and compares their messages about common
-//! mistakes with the recording `deploy-mistakes.txt`. Without etcd or openssl on PATH, the tests
-//! are skipped, and say so.
+//! mistakes with the recording `deploy-mistakes.txt`. Tests that need etcd and OpenSSL 3 on PATH
+//! are ignored by default.
 //!
-//! `RAFT_LAB_RECORD=1 cargo test -p widgets --test deploy_on_etcd` updates the recording.
+//! `RAFT_LAB_RECORD=1 cargo test -p widgets --test deploy_on_etcd -- --ignored` updates the
+//! recording.
 #![cfg(unix)]
 
 mod certificates;
-#[path = "../../../cli/tests/common/mod.rs"]
-mod common;
 mod compose;
 mod kubeadm;
 mod lesson;
@@ -19,8 +18,7 @@ use std::process::Command;
 
 use widgets::deploy::{MISTAKES, Machine, Mistake, Plan, Severity, Tls, Unit, check, flag_rows};
 
-use certificates::{FLAGS, has_openssl};
-use common::has_etcd;
+use certificates::FLAGS;
 use place::Place;
 
 /// Plans for the mistakes: the default one, and a custom one.
@@ -73,10 +71,8 @@ fn recorded() -> (String, [Vec<String>; 2]) {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn matches_the_recorded_messages() {
-    if !has_etcd() || !has_openssl() {
-        return;
-    }
     let [plan, own] = plans().map(|plan| {
         let line = |mistake: &Mistake| format!("{}: {}\n", mistake.id, made(mistake, &plan));
         MISTAKES.iter().map(line).collect::<String>()
@@ -126,10 +122,8 @@ fn reports_mistakes_in_the_words_of_etcd() {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn starts_a_healthy_cluster_with_the_generated_units() {
-    if !has_etcd() {
-        return;
-    }
     let plan = Plan::default();
     let units: Vec<Unit> =
         plan.units().iter().map(|unit| Unit::parse(&plan.service(unit))).collect();
@@ -141,10 +135,8 @@ fn starts_a_healthy_cluster_with_the_generated_units() {
 }
 
 #[test]
+#[ignore = "needs a real etcd: cargo xtask test etcd"]
 fn uses_only_flags_that_etcd_knows() {
-    if !has_etcd() {
-        return;
-    }
     let help = Command::new("etcd").arg("--help").output().expect("etcd runs");
     let help = [help.stdout, help.stderr].concat();
     let help = String::from_utf8_lossy(&help);

@@ -1,11 +1,10 @@
 //! Electing, losing and isolating leaders.
 
-mod common;
-
-use common::{begin, call, cluster, elect, get, put, run_for, until, values};
 use sim::member::raft_core::{NodeId, RoleKind};
 use sim::member::{Micros, ServerError};
 use sim::{Action, CallError, LinkChange, Outcome, Settings};
+
+use crate::common::{begin, call, cluster, elect, get, put, run_for, until, values};
 
 /// Clusters of every size elect a leader within 5 s, with many seeds.
 #[test]
@@ -82,7 +81,7 @@ fn a_minority_cannot_commit() {
     run_for(&mut cluster, Micros::from_secs(5));
     let read = call(&mut cluster, get("k"), &[old.0]);
     assert_eq!(values(&read), ["majority"]);
-    assert!(common::agree(&cluster));
+    assert!(crate::common::agree(&cluster));
 }
 
 /// A leader of a lower term is not *the* leader while a node with a higher term is running. Neither

@@ -1,14 +1,13 @@
 //! Format of an event as a line of the trace file (`docs/trace.md`).
 
-mod common;
-
 use std::collections::BTreeSet;
 
-use common::{begin, cluster, elect, fault_run, put, run_for};
 use serde_json::{Value, json};
 use sim::member::Micros;
 use sim::{Action, Event, MessageId};
 use testkit::Random;
+
+use crate::common::{begin, cluster, elect, fault_run, put, run_for};
 
 const FIELDS: [&str; 25] = [
     "seq",

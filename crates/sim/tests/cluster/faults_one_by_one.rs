@@ -1,14 +1,13 @@
 //! Each fault alone: what it does, what it doesn't affect, and which actions are invalid.
 
-mod common;
-
-use common::{begin, call, cluster, elect, get, put, run_for, until, values};
 use sim::member::Micros;
 use sim::member::raft_core::{MessageKind, NodeId, Rule};
 use sim::{
     ActError, Action, Cluster, Condition, EventKind, LinkChange, MessageId, Outcome, Setting,
     Settings, SettingsError, Switch,
 };
+
+use crate::common::{begin, call, cluster, elect, get, put, run_for, until, values};
 
 const N1: NodeId = NodeId(1);
 const N2: NodeId = NodeId(2);

@@ -4,13 +4,12 @@
 //! These runs are random. Each rule, including those that need more than luck, also has a script
 //! with exact steps in `tests/rules/` at the top level.
 
-mod common;
-
-use common::{fault_run, random_settings};
 use sim::member::Micros;
 use sim::member::raft_core::Rule;
 use sim::{Cluster, Property, Settings, Switch};
 use testkit::Random;
+
+use crate::common::{fault_run, random_settings};
 
 /// Runs several seeds with a rule off and returns the violations that the checkers find.
 fn caught(rule: Rule, seeds: u64) -> Vec<(u64, Property)> {

@@ -1,9 +1,6 @@
 //! Leases, watches and maintenance in a cluster: when things happen in virtual time, and what
 //! changes when servers crash.
 
-mod common;
-
-use common::{agree, begin, call, cluster, elect, get, put, run_for, until, values};
 use sim::member::kv_core::{EventKind, WatchRequest};
 use sim::member::kv_core::{LeaseGrantRequest, LeaseId, PutRequest, RangeRequest, Revision};
 use sim::member::raft_core::NodeId;
@@ -12,6 +9,8 @@ use sim::member::{
     Request, Response, ServerError,
 };
 use sim::{Action, CallError, CallId, Cluster, FOREVER, HistoryRecord, Outcome, Setting, Settings};
+
+use crate::common::{agree, begin, call, cluster, elect, get, put, run_for, until, values};
 
 const LEASE: LeaseId = LeaseId(7);
 

@@ -1,13 +1,12 @@
 //! Switches off rules of Raft one at a time and checks what this means for clients, or for two
 //! leaders at once. With the rule on, the same scripts break nothing.
 
-mod common;
-
-use common::{begin, elect, get, put, run_for, until};
 use sim::member::kv_core::RangeRequest;
 use sim::member::raft_core::{NodeId, Rule};
 use sim::member::{Consistency, Micros, Request};
 use sim::{Action, CallId, Cluster, Outcome, Property, Settings, Switch};
+
+use crate::common::{begin, elect, get, put, run_for, until};
 
 /// Runs a script with several seeds and returns the first broken property. The script returns
 /// `None` for a seed with which the situation doesn't occur.

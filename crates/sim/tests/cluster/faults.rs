@@ -1,11 +1,10 @@
 //! Runs faults of every kind with all checkers, and checks that the cluster recovers.
 
-mod common;
-
-use common::{agree, call, fault_run, heal, put, random_settings, run_for, until};
 use sim::member::Micros;
 use sim::{Cluster, Outcome};
 use testkit::Random;
+
+use crate::common::{agree, call, fault_run, heal, put, random_settings, run_for, until};
 
 /// Raft stays safe during faults and live after them, for 500 seeds. Nothing breaks while nodes
 /// crash, tear, pause and have wrong clocks, and while links lose, duplicate, delay, cut and clog

@@ -1,11 +1,10 @@
 //! The same seed gives the same events, from the start or from any later point.
 
-mod common;
-
-use common::{fault_run, random_settings};
 use sim::Cluster;
 use sim::member::Micros;
 use testkit::Random;
+
+use crate::common::{fault_run, random_settings};
 
 fn run(seed: u64, each: impl FnMut(&Cluster)) -> Cluster {
     let mut random = Random::new(seed);

@@ -1,5 +1,4 @@
 //! Shared code of the tests: running until a condition holds, calling, and random faults.
-#![allow(dead_code, unreachable_pub, reason = "each test file uses its part")]
 
 use sim::member::kv_core::{DeleteRangeRequest, PutRequest, RangeRequest};
 use sim::member::raft_core::NodeId;
@@ -8,12 +7,12 @@ use sim::{Action, Call, CallId, Cluster, LinkChange, Outcome, Setting, Settings}
 use testkit::Random;
 
 /// Creates a cluster with this size and seed, and default settings otherwise.
-pub fn cluster(nodes: u8, seed: u64) -> Cluster {
+pub(crate) fn cluster(nodes: u8, seed: u64) -> Cluster {
     Cluster::new(Settings { nodes, seed, ..Settings::default() })
 }
 
 /// Runs the cluster until the condition holds or the time is up. Returns whether it holds.
-pub fn until(
+pub(crate) fn until(
     cluster: &mut Cluster,
     limit: Micros,
     mut holds: impl FnMut(&Cluster) -> bool,
@@ -28,29 +27,29 @@ pub fn until(
 }
 
 /// Runs the cluster for this time.
-pub fn run_for(cluster: &mut Cluster, time: Micros) {
+pub(crate) fn run_for(cluster: &mut Cluster, time: Micros) {
     until(cluster, time, |_| false);
 }
 
 /// Runs the cluster until it has a leader, which must happen within 5 s.
-pub fn elect(cluster: &mut Cluster) -> NodeId {
+pub(crate) fn elect(cluster: &mut Cluster) -> NodeId {
     let elected = until(cluster, Micros::from_secs(5), |cluster| cluster.leader().is_some());
     assert!(elected, "no leader within 5 s: {:?}", cluster.settings());
     cluster.leader().expect("just seen")
 }
 
 /// Request to write a key.
-pub fn put(key: &str, value: &str) -> Request {
+pub(crate) fn put(key: &str, value: &str) -> Request {
     Request::Put(PutRequest::new(key, value))
 }
 
 /// Request to read a key.
-pub fn get(key: &str) -> Request {
+pub(crate) fn get(key: &str) -> Request {
     Request::Range { range: RangeRequest::key(key), consistency: Consistency::Linearizable }
 }
 
 /// Starts a call of client `a` to these nodes.
-pub fn begin(cluster: &mut Cluster, request: Request, to: &[u8], timeout: Micros) -> CallId {
+pub(crate) fn begin(cluster: &mut Cluster, request: Request, to: &[u8], timeout: Micros) -> CallId {
     let endpoints = to.iter().copied().map(NodeId).collect();
     let (client, label) = ("a".into(), String::new());
     let user = Identity::default();
@@ -58,7 +57,7 @@ pub fn begin(cluster: &mut Cluster, request: Request, to: &[u8], timeout: Micros
 }
 
 /// Makes a call and runs the cluster until it has ended.
-pub fn call(cluster: &mut Cluster, request: Request, to: &[u8]) -> Outcome {
+pub(crate) fn call(cluster: &mut Cluster, request: Request, to: &[u8]) -> Outcome {
     let timeout = Micros::from_secs(5);
     let id = begin(cluster, request, to, timeout);
     let ended = until(cluster, Micros::from_secs(6), |cluster| cluster.outcome(id).is_some());
@@ -67,7 +66,7 @@ pub fn call(cluster: &mut Cluster, request: Request, to: &[u8]) -> Outcome {
 }
 
 /// Values that a read has returned.
-pub fn values(outcome: &Outcome) -> Vec<String> {
+pub(crate) fn values(outcome: &Outcome) -> Vec<String> {
     match outcome {
         Outcome::Ok { response: sim::member::Response::Range(found), .. } => {
             let values = found.kvs.iter().map(|kv| String::from_utf8_lossy(kv.value.as_ref()));
@@ -78,12 +77,12 @@ pub fn values(outcome: &Outcome) -> Vec<String> {
 }
 
 /// Picks one of `nodes` nodes at random.
-pub fn random_node(random: &mut Random, nodes: u8) -> NodeId {
+pub(crate) fn random_node(random: &mut Random, nodes: u8) -> NodeId {
     NodeId(1 + random.below(u64::from(nodes)) as u8)
 }
 
 /// Random settings: sizes, speeds, losses.
-pub fn random_settings(seed: u64, random: &mut Random) -> Settings {
+pub(crate) fn random_settings(seed: u64, random: &mut Random) -> Settings {
     let millis = |millis: u64| Micros::from_millis(millis);
     let defaults = Settings::default();
     Settings {
@@ -101,7 +100,7 @@ pub fn random_settings(seed: u64, random: &mut Random) -> Settings {
 }
 
 /// Random fault or repair. It may not be possible at the moment.
-pub fn random_action(cluster: &Cluster, random: &mut Random) -> Action {
+pub(crate) fn random_action(cluster: &Cluster, random: &mut Random) -> Action {
     let nodes = cluster.settings().nodes;
     let node = random_node(random, nodes);
     let leader = cluster.leader().unwrap_or(node);
@@ -155,7 +154,7 @@ pub fn random_action(cluster: &Cluster, random: &mut Random) -> Action {
 }
 
 /// Random call of one of three clients, on one of a few keys.
-pub fn random_call(cluster: &Cluster, random: &mut Random) -> Call {
+pub(crate) fn random_call(cluster: &Cluster, random: &mut Random) -> Call {
     let nodes = cluster.settings().nodes;
     let key = random.pick(&["a", "b", "c"]);
     let request = match random.below(10) {
@@ -176,7 +175,7 @@ pub fn random_call(cluster: &Cluster, random: &mut Random) -> Call {
 }
 
 /// Runs a cluster with random faults and calls for this time, and calls `each` after every event.
-pub fn fault_run(
+pub(crate) fn fault_run(
     cluster: &mut Cluster,
     random: &mut Random,
     time: Micros,
@@ -209,7 +208,7 @@ pub fn fault_run(
 }
 
 /// Ends all faults.
-pub fn heal(cluster: &mut Cluster) {
+pub(crate) fn heal(cluster: &mut Cluster) {
     let nodes: Vec<NodeId> = cluster.settings().node_ids().collect();
     let mut actions = vec![Action::HealAll, Action::Set(Setting::Loss(0))];
     actions.push(Action::Set(Setting::Latency(Micros::from_millis(10))));
@@ -229,7 +228,7 @@ pub fn heal(cluster: &mut Cluster) {
 }
 
 /// Whether all nodes have applied the same entries and have the same keys.
-pub fn agree(cluster: &Cluster) -> bool {
+pub(crate) fn agree(cluster: &Cluster) -> bool {
     let mut states = cluster.nodes().map(|node| {
         node.member().map(|member| (member.raft().last_applied(), member.store().hash()))
     });
