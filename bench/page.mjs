@@ -1,6 +1,6 @@
 // `cargo xtask bench page`: measures the release page in Chromium, from a host that compresses and caches.
 //
-//   CHROME=… RAFT_LAB_DIST=dist node bench/page.mjs frame|jump|load|long …
+//   CHROME=… RAFT_LAB_DIST=dist node bench/page.mjs frame|jump|load|stalls|long …
 //
 // Each figure is printed as `name TAB value`, in seconds, bytes or counts. Floors and targets are in
 // xtask/src/bench/report.rs. The script uses the page as a person does, through roles and names. The cost of a frame
@@ -8,8 +8,9 @@
 
 import { readdir } from "node:fs/promises";
 
-import { dist, holdProgram, Lab, TEXTS } from "../tests/browser/harness.mjs";
-import { Learner } from "../tests/browser/learner.mjs";
+import { dist, holdProgram, Lab, TEXTS } from "../tests/browser/support/harness.mjs";
+import { Learner } from "../tests/browser/support/learner.mjs";
+import { stalls } from "./stalls.mjs";
 
 const say = (name, value) => console.log(`${name}\t${value}`);
 const at = (sorted, hundredths) => sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * hundredths) / 100))];
@@ -232,7 +233,7 @@ async function long(lab) {
   });
 }
 
-const KNOWN = { frame, jump, load, long };
+const KNOWN = { frame, jump, load, long, stalls: (lab) => stalls(lab, say) };
 const words = process.argv.slice(2);
 const lab = await Lab.start({ good: true });
 try {
