@@ -17,17 +17,16 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail};
 
 use crate::command::{cargo, command, root, watch};
-use crate::page::{self, Profile};
 use crate::results::{self, Section};
-use crate::{browser, tools};
+use crate::{browser, page};
 use figures::{Figures, Place};
 
 /// How often everything is measured, if nobody says so.
 const ROUNDS: u32 = 5;
-/// The longest that one program may take in a round.
-const LIMIT: Duration = Duration::from_secs(600);
+/// Time after which a program counts as hanging.
+const LIMIT: Duration = Duration::from_secs(3 * 60 * 60);
 /// What can be asked for, and the words that `bench/` knows for it.
-const KNOWN: [(&str, &[&str]); 7] = [
+const KNOWN: [(&str, &[&str]); 8] = [
     ("raft", &[]),
     ("store", &[]),
     ("simulator", &["simulator"]),
@@ -35,9 +34,12 @@ const KNOWN: [(&str, &[&str]); 7] = [
     ("puts", &["puts"]),
     ("memory", &["hour", "checkpoint"]),
     ("page", &[]),
+    (COMMANDS, &[]),
 ];
+/// Builds and tests clean clones for half an hour, so it runs only when it is named.
+const COMMANDS: &str = "commands";
 /// What `bench/page.mjs` measures. The last takes minutes, and differs little: once is enough.
-const PAGE: [&str; 3] = ["frame", "jump", "load"];
+const PAGE: [&str; 4] = ["frame", "jump", "load", "stalls"];
 const PAGE_ONCE: &str = "long";
 
 /// What was asked for.
@@ -73,7 +75,7 @@ impl Options {
             options.what.extend(meant);
         }
         if options.what.is_empty() {
-            options.what.extend(KNOWN.iter().map(|(name, _)| *name));
+            options.what.extend(KNOWN.iter().map(|(name, _)| *name).filter(|it| *it != COMMANDS));
         }
         Ok(options)
     }
@@ -110,7 +112,7 @@ pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
         let mut programs = if words.is_empty() { Vec::new() } else { programs(&words)? };
         if page {
             println!("building the page");
-            page::build(&tools::for_page(Profile::Release)?)?;
+            page::release()?;
             programs.push((Place::Browser, in_browser(&PAGE)?));
         }
         for round in 1..=options.rounds {
@@ -124,6 +126,10 @@ pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
     if page {
         println!("long runs in the page");
         measure(&mut in_browser(&[PAGE_ONCE])?, Place::Browser, &mut figures)?;
+    }
+    if options.what.contains(COMMANDS) {
+        let mut node = browser::node()?;
+        measure(node.arg(root().join("bench/commands.mjs")), Place::Clone, &mut figures)?;
     }
     let report = report::report(&figures);
     let section = |(name, body): &(&str, String)| {

@@ -7,78 +7,54 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, root, run, watch};
+use crate::command::{ask, command, program, root, run, watch};
+use crate::page::{self, Profile};
 use crate::stages::Stage;
 use crate::tools::{self, version_of};
 
-/// Runs every test file against `dist/`.
+/// Number of failed tests after which a stage stops: each may wait for its time limit.
+const FAILURES_MAX: &str = "6";
+
+/// Runs a project of `playwright.config.mjs` in Chromium, on the page of this profile.
 ///
 /// # Errors
 /// Node or a browser is missing, or a test fails.
-pub(crate) fn test(stage: &mut Stage, hashes: &Path) -> Result<()> {
-    // Some tests publish a course, or verify work.
-    stage.run(&mut cargo("build --quiet --package lab"))?;
-    let files = test_files(&folder())?;
-    let mut node = test_runner(hashes)?;
-    stage.run(node.args(files))
+pub(crate) fn project(stage: &mut Stage, name: &str, profile: Profile) -> Result<()> {
+    stage.run(playwright(name, profile)?.env("CHROME", chromium()?))
 }
 
-/// Runs the few tests that say whether the page works in Firefox, and says so aloud where there is
-/// none, which is no failure: the other tests need none.
+/// Runs the few tests that say whether the page works in Firefox. Without one, they are skipped.
 ///
 /// # Errors
 /// Node is missing, what `FIREFOX` names does not run, or a test fails.
 pub(crate) fn firefox(stage: &mut Stage) -> Result<()> {
-    let found = match named("FIREFOX")? {
-        Some(named) => Ok(named),
-        None => some_firefox(),
-    };
-    let firefox = match found {
-        Ok(firefox) => firefox,
-        Err(why) => {
-            println!("SKIPPED: the page in Firefox ({why:#})");
-            println!(
-                "Install {OLDEST_FIREFOX} or newer, on Debian firefox-esr, or name it in FIREFOX"
-            );
-            return Ok(());
+    match named("FIREFOX")?.map_or_else(some_firefox, Ok) {
+        Ok(firefox) => {
+            stage.run(playwright("firefox", Profile::Release)?.env("FIREFOX", firefox))?
         }
-    };
-    packages(&folder())?;
-    let mut node = command("node");
-    node.env("FIREFOX", firefox).env("RAFT_LAB_DIST", root().join("dist"));
-    stage.run(node.args(["--test", "--test-reporter=spec"]).arg(folder().join("firefox.mjs")))
+        Err(why) => stage.skip(&format!(
+            "{why:#}: install Firefox {OLDEST_FIREFOX} or newer, or name it in FIREFOX"
+        )),
+    }
+    Ok(())
 }
 
-/// Runs the few tests that say whether the page works in Safari's engine. Only Debian has it with a driver; elsewhere
-/// this says that it was skipped.
+/// Runs the few tests that say whether the page works in Safari's engine. Only Debian has it with a
+/// driver; elsewhere they are skipped.
 ///
 /// # Errors
 /// Node is missing, what `WEBKIT` names is not there, or a test fails.
 pub(crate) fn webkit(stage: &mut Stage) -> Result<()> {
     let webkit = match std::env::var_os("WEBKIT").map(PathBuf::from) {
-        Some(named) if named.is_file() => named,
+        Some(named) if named.is_file() => Ok(named),
         Some(named) => bail!("WEBKIT names {}, which is not there", named.display()),
-        None => match some_webkit() {
-            Ok(found) => found,
-            Err(why) => {
-                println!("SKIPPED: the page in WebKit ({why:#})");
-                return Ok(());
-            }
-        },
+        None => some_webkit(),
     };
-    packages(&folder())?;
-    let mut node = command("node");
-    node.env("WEBKIT", webkit).env("RAFT_LAB_DIST", root().join("dist"));
-    stage.run(node.args(["--test", "--test-reporter=spec"]).arg(folder().join("webkit.mjs")))
-}
-
-/// Lets Lighthouse judge the page as a phone gets it from a good host.
-///
-/// # Errors
-/// As [`test`]; a floor is missed.
-pub(crate) fn lighthouse(stage: &mut Stage) -> Result<()> {
-    let mut node = node()?;
-    stage.run(node.args(["--test", "--test-reporter=spec"]).arg(folder().join("lighthouse.mjs")))
+    match webkit {
+        Ok(webkit) => stage.run(playwright("webkit", Profile::Release)?.env("WEBKIT", webkit))?,
+        Err(why) => stage.skip(&format!("there is no WebKit: {why:#}")),
+    }
+    Ok(())
 }
 
 /// Lints all JavaScript, and checks the types of what the page loads.
@@ -107,35 +83,28 @@ pub(crate) fn lint(stage: &mut Stage) -> Result<()> {
 /// # Errors
 /// Node or a browser is missing, or a view does not come about.
 pub(crate) fn screens(views: &[&str]) -> Result<()> {
-    run(node()?.arg(folder().join("screens.mjs")).args(views))
+    page::release_if_changed(run)?;
+    run(node()?.arg(folder().join("support/screens.mjs")).args(views))
 }
 
-/// Compares the traces of so many seeds, whose native hashes stand in a file, with those of the page,
-/// and counts them.
+/// Compares the page's traces with the native ones, and counts the seeds.
 ///
 /// # Errors
-/// As [`test`]; also if the file has fewer seeds.
-pub(crate) fn determinism(stage: &mut Stage, seeds: u64, hashes: &Path) -> Result<()> {
-    let native = fs::read_to_string(hashes).context("run the stage `determinism` first")?;
-    let lines = native.lines().count() as u64;
-    if lines != seeds {
-        bail!("{} has {lines} seeds, not {seeds}", hashes.display());
-    }
-    let mut node = test_runner(hashes)?;
-    stage.run(node.arg(folder().join("determinism.test.mjs")))?;
-    println!("{seeds} seeds: WebAssembly has the native traces");
-    stage.passed += seeds - 1;
+/// As [`project`].
+pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
+    let mut tests = playwright("long", Profile::Release)?;
+    stage.run(tests.env("CHROME", chromium()?).args(["--grep", &format!("for {seeds} seeds")]))?;
+    stage.counts.passed += seeds - 1;
     Ok(())
 }
 
 /// Types through every lesson on every screen.
 ///
 /// # Errors
-/// Node or a browser is missing, or a test fails.
+/// As [`project`].
 pub(crate) fn readers(stage: &mut Stage) -> Result<()> {
-    let mut node = node()?;
-    node.env("RAFT_LAB_SCREENS_READ", "all").args(["--test", "--test-reporter=spec"]);
-    stage.run(node.arg(folder().join("reader.test.mjs")))
+    let mut tests = playwright("typing", Profile::Release)?;
+    stage.run(tests.env("CHROME", chromium()?).env("RAFT_LAB_SCREENS_READ", "all"))
 }
 
 /// Writes to seven nodes at top speed for 20 minutes.
@@ -143,7 +112,7 @@ pub(crate) fn readers(stage: &mut Stage) -> Result<()> {
 /// # Errors
 /// The page stalls, or takes too much memory.
 pub(crate) fn long_run(stage: &mut Stage) -> Result<()> {
-    stage.count(node()?.arg(folder().join("long-run.mjs")), 20, "minutes of writing:")
+    stage.count(node()?.arg(root().join("bench/long-run.mjs")), 20, "minutes of writing:")
 }
 
 fn folder() -> PathBuf {
@@ -158,28 +127,19 @@ pub(crate) fn node() -> Result<Command> {
     packages(&folder())?;
     let mut node = command("node");
     node.env("CHROME", chromium()?);
-    node.env("RAFT_LAB_DIST", root().join("dist"));
+    node.env("RAFT_LAB_DIST", Profile::Release.site());
     Ok(node)
 }
 
-/// Node's test runner, with all that the tests need, to be told which files to run.
-fn test_runner(hashes: &Path) -> Result<Command> {
-    let mut node = node()?;
-    node.args(["--test", "--test-concurrency=1", "--test-reporter=spec"]);
-    // Absent when only this stage was asked for on a fresh checkout; the tests then say so.
-    if hashes.is_file() {
-        node.env("RAFT_LAB_HASHES", hashes);
-    }
+/// Playwright's runner for one project, on the page of this profile.
+fn playwright(project: &str, profile: Profile) -> Result<Command> {
+    packages(&folder())?;
+    let mut node = command("node");
+    node.current_dir(folder()).arg("node_modules/@playwright/test/cli.js");
+    node.args(["test", "--project", project, "--max-failures", FAILURES_MAX]);
+    node.env("RAFT_LAB_DIST", profile.site()).env("RAFT_LAB_PAGE", profile.shell());
+    node.env("RAFT_LAB", program("debug", "lab"));
     Ok(node)
-}
-
-/// The files of tests for Node in a folder, in the order of their names.
-pub(crate) fn test_files(dir: &Path) -> Result<Vec<PathBuf>> {
-    let mut files: Vec<PathBuf> =
-        fs::read_dir(dir)?.map(|entry| Ok(entry?.path())).collect::<Result<_>>()?;
-    files.retain(|file| file.to_string_lossy().ends_with(".test.mjs"));
-    files.sort();
-    Ok(files)
 }
 
 /// Installs the packages that the lock file names, unless they are there already.
@@ -190,9 +150,10 @@ fn packages(dir: &Path) -> Result<()> {
     if installed.is_some() && installed >= modified("package-lock.json") {
         return Ok(());
     }
+    println!("installing the packages of the browser tests");
     let mut npm = command(if cfg!(windows) { "npm.cmd" } else { "npm" });
     npm.current_dir(dir).args(["ci", "--no-audit", "--no-fund", "--loglevel=error"]);
-    watch(&mut npm, Duration::from_secs(300), &mut |line| println!("{line}"))
+    watch(&mut npm, Duration::from_secs(1_800), &mut |line| println!("{line}"))
         .context("the packages of the browser tests cannot be installed")
 }
 

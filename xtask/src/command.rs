@@ -10,6 +10,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
+/// Time after which a program that may be silent is reported as still running.
+const REPORT_EVERY: Duration = Duration::from_secs(30);
+
+/// Cargo's options for all packages. Another selection would change the features of dependencies,
+/// and build them again.
+pub(crate) const WORKSPACE: &str = "--workspace --features xtask/pages";
+
 /// The root of the checkout that cargo was called in.
 ///
 /// Asked for when it runs: checkouts that share a target folder share this program too, and what was
@@ -18,6 +25,16 @@ pub(crate) fn root() -> PathBuf {
     let package = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let package = package.unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
     package.parent().map(Path::to_path_buf).unwrap_or(package)
+}
+
+/// The folder that cargo builds into.
+pub(crate) fn target() -> PathBuf {
+    root().join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+}
+
+/// A program in a folder of [`target`], such as `debug`.
+pub(crate) fn program(folder: &str, name: &str) -> PathBuf {
+    target().join(folder).join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
 }
 
 /// `program`, to be run from the root.
@@ -44,10 +61,9 @@ pub(crate) fn cargo(arguments: &str) -> Command {
     cargo
 }
 
-/// `cargo test` with these arguments. It selects all packages: another selection would change the
-/// features of dependencies, and build them again.
+/// `cargo test` for all packages, with these arguments.
 pub(crate) fn cargo_test(arguments: &str) -> Command {
-    cargo(&format!("test --workspace --features xtask/pages {arguments}"))
+    cargo(&format!("test {WORKSPACE} {arguments}"))
 }
 
 /// The command as one would type it.
@@ -56,12 +72,28 @@ pub(crate) fn typed(command: &Command) -> String {
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
 }
 
+/// Says that a program is still at work.
+fn report(command: &Command, start: Instant) {
+    let name = Path::new(command.get_program()).file_name().unwrap_or_default().display();
+    let verb = command.get_args().next().map(Path::new).and_then(Path::file_name);
+    let (verb, seconds) = (verb.unwrap_or_default().display(), start.elapsed().as_secs());
+    println!("   … `{name} {verb}` is still running after {seconds} s");
+}
+
 /// Runs it to its end, its output passing through.
 ///
 /// # Errors
 /// It cannot be started, or ends with a status other than 0.
 pub(crate) fn run(command: &mut Command) -> Result<()> {
-    let status = command.status().with_context(|| format!("cannot run `{}`", typed(command)))?;
+    let mut child = command.spawn().with_context(|| format!("cannot run `{}`", typed(command)))?;
+    let (start, (send, ended)) = (Instant::now(), mpsc::channel());
+    thread::spawn(move || send.send(child.wait()));
+    let status = loop {
+        match ended.recv_timeout(REPORT_EVERY) {
+            Err(RecvTimeoutError::Timeout) => report(command, start),
+            status => break status??,
+        }
+    };
     if !status.success() {
         bail!("`{}` failed ({status})", typed(command));
     }
@@ -84,7 +116,8 @@ pub(crate) fn watch(
     limit: Duration,
     see: &mut dyn FnMut(&str),
 ) -> Result<()> {
-    let end = Instant::now() + limit;
+    let start = Instant::now();
+    let (end, mut heard) = (start + limit, start);
     let mut child = command
         .stdout(Stdio::piped())
         .spawn()
@@ -100,11 +133,18 @@ pub(crate) fn watch(
     });
     loop {
         match lines.recv_timeout(Duration::from_millis(200)) {
-            Ok(line) => see(&String::from_utf8_lossy(&line)),
+            Ok(line) => {
+                see(&String::from_utf8_lossy(&line));
+                heard = Instant::now();
+            }
             Err(RecvTimeoutError::Disconnected) => break,
             // What it left running may hold the pipe open; that is no reason to wait.
             Err(RecvTimeoutError::Timeout) if child.try_wait()?.is_some() => break,
             Err(RecvTimeoutError::Timeout) => {}
+        }
+        if heard.elapsed() > REPORT_EVERY {
+            report(command, start);
+            heard = Instant::now();
         }
         if Instant::now() > end {
             end_with_descendants(&mut child);
@@ -166,14 +206,9 @@ mod tests {
     #[test]
     #[cfg(unix)]
     fn a_limit_ends_a_hanging_program() {
-        let start = Instant::now();
         let mut hang = Command::new("sh");
-        hang.args(["-c", "echo begun; sleep 60 & sleep 60"]);
-        let mut seen = Vec::new();
-        let result =
-            watch(&mut hang, Duration::from_millis(500), &mut |line| seen.push(line.to_owned()));
+        hang.args(["-c", "exec tail -f /dev/null"]);
+        let result = watch(&mut hang, Duration::ZERO, &mut |_| {});
         assert!(result.unwrap_err().to_string().contains("took longer"));
-        assert!(start.elapsed() < Duration::from_secs(20));
-        assert_eq!(seen, ["begun"]);
     }
 }

@@ -1,8 +1,8 @@
 //! `cargo xtask …`: everything one does to this repository, with the tools fetched on the way.
 //!
 //! Start reading here: each command is a function below, a list of what it does in its order.
-//! [`tools`] finds or fetches what the page's build needs, [`page`] calls Trunk, [`stages`] times
-//! what `check`, `test` and `prove` do and counts it, [`bench`] holds speed and memory against the
+//! [`tools`] finds or fetches what the page's build needs, [`page`] calls Trunk, [`suite`] lists
+//! the stages of `check` and `test`, [`stages`] times and counts them, [`bench`] holds speed and memory against the
 //! design, [`browser`] finds Chromium
 //! and runs the tests in it. Writing the lesson pages is a program of its own, `pages/`, so that
 //! this one needs nothing of the lab.
@@ -16,6 +16,7 @@ mod package;
 mod page;
 mod prove;
 mod results;
+mod serve;
 mod stages;
 mod suite;
 mod tools;
@@ -33,18 +34,19 @@ usage: cargo xtask COMMAND
   package                        the element <raft-lab> as an npm package in target/, from dist/
   archive                        `lab` for this machine, with the page that was built last, for people
                                  without Rust
-  check                          formatting, clippy (native and wasm), JavaScript, fast tests
-  test [STAGE…]                  everything, the page in a real browser included; STAGE runs only
-                                 the stages whose names begin so, on what was built before
+  check                          the linters, type checks and native tests
+  test [--all] [STAGE…]          those, the lessons, and each feature of the page in Chromium; --all
+                                 adds the slow stages; STAGE runs only the stages whose names begin
+                                 so; with --no-skip a skipped stage fails the run
   prove [STAGE…] [--minutes M]   the long runs of docs/proof.md, with 30 minutes of fuzzing or M;
                                  what they show is written into docs/results.md:
                                  lockstep, linearizability, lines, time-travel, etcd, fuzz,
                                  determinism, page, and on that page wasm, readers and long-run
   bench [WHAT…] [--rounds N]     speed and memory against floors and targets, written into
                                  docs/results.md; WHAT is raft, store, simulator, seek, puts,
-                                 memory or page
-  screens [VIEW…]                pictures of every view, for docs/screens/, of the page that was
-                                 built last
+                                 memory or page; or commands, which times `test`, `check` and
+                                 `serve` in clean clones
+  screens [VIEW…]                pictures of every view, for docs/screens/
   record-etcd [NAME…]            record anew, in tests/etcd, what real etcd answers to each script, or
                                  to those whose names begin so
   tools                          fetch the tools of the page's build, and say where they are
@@ -68,19 +70,21 @@ fn main() -> ExitCode {
 
 fn run(arguments: &[&str]) -> Result<ExitCode> {
     match arguments {
-        ["serve", options @ ..] => page::serve(&page::ServeOptions::parse(options)?)?,
+        ["serve", options @ ..] => serve::serve(&serve::ServeOptions::parse(options)?)?,
         ["build"] => {
-            page::build(&tools::for_page(page::Profile::Release)?)?;
+            page::release()?;
             println!("dist/ is ready: copy it to any static host.");
         }
         ["package"] => package::package()?,
         ["archive"] => archive::archive()?,
-        ["check"] => return Ok(suite::check()),
-        ["test", only @ ..] => return Ok(suite::test(only)),
+        ["check"] => return suite::check(),
+        ["test", options @ ..] => return suite::test(options),
         ["prove", options @ ..] => return prove::prove(options),
         ["bench", options @ ..] => return bench::bench(options),
         ["screens", views @ ..] => browser::screens(views)?,
         ["record-etcd", only @ ..] => etcd::record(only)?,
+        // Only Trunk calls this.
+        ["pages"] => page::hook()?,
         ["tools"] => {
             for dir in tools::for_page(page::Profile::Release)?.dirs() {
                 println!("{}", dir.display());

@@ -1,53 +1,111 @@
-//! The page, built and served by Trunk.
+//! Builds the page with Trunk.
 
-use std::net::TcpListener;
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 
-#[cfg(unix)]
-use crate::command::typed;
-use crate::command::{cargo, command, root, run};
-use crate::tools::{self, Tools};
+use crate::command::{cargo, command, program, root, run, target};
+use crate::tools;
+
+/// The variable that names a compiled `pages` for Trunk's hook.
+pub(crate) const HOOK: &str = "RAFT_LAB_HOOK";
+
+/// What the page's programs and styles are built from.
+pub(crate) const CODE: [&str; 8] = [
+    "Cargo.lock",
+    "Cargo.toml",
+    "Trunk.toml",
+    "crates",
+    "index.html",
+    "src",
+    "static",
+    "xtask/src",
+];
 
 /// How the page is compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// Quickly.
-    Dev,
+    /// As quickly as possible.
+    Serve,
+    /// Fast enough for tests, and with debug assertions.
+    Test,
     /// Small and fast, as it is published.
     Release,
 }
 
-/// What `serve` was asked for.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct ServeOptions {
-    profile: Profile,
-    port: u16,
+impl Profile {
+    /// The folder of the whole site.
+    pub(crate) fn site(self) -> PathBuf {
+        match self {
+            Profile::Serve => target().join("raft-lab/serve/staged"),
+            Profile::Test => target().join("raft-lab/test/site"),
+            Profile::Release => root().join("dist"),
+        }
+    }
+
+    /// The folder of the page without any text, which `lab site` puts a course into.
+    pub(crate) fn shell(self) -> PathBuf {
+        target().join(match self {
+            Profile::Serve => "raft-lab/serve/page",
+            Profile::Test => "raft-lab/test/page",
+            Profile::Release => "raft-lab/page",
+        })
+    }
 }
 
-impl ServeOptions {
-    /// Reads `--release` and `--port N`.
-    ///
-    /// # Errors
-    /// Anything else.
-    pub(crate) fn parse(options: &[&str]) -> Result<ServeOptions> {
-        let mut parsed = ServeOptions { profile: Profile::Dev, port: 8080 };
-        let mut rest = options;
-        while let [first, after @ ..] = rest {
-            rest = after;
-            match (*first, rest) {
-                ("--release", _) => parsed.profile = Profile::Release,
-                ("--port", [port, after @ ..]) => {
-                    let what = || format!("--port: `{port}` is not a port, 1 to 65535");
-                    parsed.port = port.parse().ok().filter(|&port| port != 0).with_context(what)?;
-                    rest = after;
-                }
-                ("--port", []) => bail!("--port: which one?"),
-                (unknown, _) => bail!("serve knows --release and --port N, not `{unknown}`"),
-            }
+/// The command that builds the page.
+///
+/// # Errors
+/// A tool or crate is missing and cannot be fetched.
+pub(crate) fn build_command(profile: Profile) -> Result<Command> {
+    let mut trunk = trunk(profile, profile)?;
+    if profile == Profile::Test {
+        trunk.env(HOOK, program("debug", "pages"));
+    }
+    Ok(trunk)
+}
+
+/// Trunk, to compile with one profile into the folders of another.
+///
+/// # Errors
+/// As [`build_command`].
+pub(crate) fn trunk(profile: Profile, folders: Profile) -> Result<Command> {
+    let tools = tools::for_page(profile)?;
+    // Trunk stays off the network, since all that it would fetch is there; but it then tells cargo to
+    // stay off it too, and a fresh machine has no crates yet.
+    run(&mut cargo("fetch"))?;
+    fs::create_dir_all(folders.site())?;
+    let mut trunk = command("trunk");
+    trunk.args(["build", "--offline", "--dist"]).arg(folders.site());
+    trunk.env("PATH", tools.path()?).env("RAFT_LAB_PAGE", folders.shell());
+    // Its errors are about our page; where in Trunk they came from helps nobody.
+    trunk.env("RUST_BACKTRACE", "0");
+    // NO_COLOR=1 is what people set, and what Trunk refuses: it wants true or false.
+    if std::env::var_os("NO_COLOR").is_some() {
+        trunk.env("NO_COLOR", "true");
+    }
+    match profile {
+        Profile::Serve => drop(trunk.args(["--cargo-profile", "serve"])),
+        Profile::Test => drop(trunk.args(["--cargo-profile", "test"])),
+        Profile::Release => without_folders(trunk.arg("--release"))?,
+    }
+    Ok(trunk)
+}
+
+/// Trunk's hook: runs `pages`, and compiles it first unless the caller has.
+///
+/// # Errors
+/// It doesn't compile, or the lessons have errors.
+pub(crate) fn hook() -> Result<()> {
+    match std::env::var_os(HOOK) {
+        Some(pages) => run(&mut command(pages)),
+        None => {
+            println!("compiling the program that writes the lessons' pages");
+            run(&mut cargo("run --package xtask --features pages,site/publish --bin pages"))
         }
-        Ok(parsed)
     }
 }
 
@@ -55,58 +113,49 @@ impl ServeOptions {
 ///
 /// # Errors
 /// The page does not build.
-pub(crate) fn build(tools: &Tools) -> Result<()> {
-    run(&mut build_command(tools)?)
+pub(crate) fn release() -> Result<()> {
+    let _ = fs::remove_file(stamp());
+    release_if_changed(run)
 }
 
-/// The command that builds the release page into `dist/`.
+/// Builds the release page with `run`, unless nothing has changed since its last build.
 ///
 /// # Errors
-/// A crate that the page needs cannot be fetched.
-pub(crate) fn build_command(tools: &Tools) -> Result<Command> {
-    let mut trunk = trunk(tools)?;
-    trunk.args(["build", "--offline", "--release"]);
-    without_folders(&mut trunk)?;
-    Ok(trunk)
-}
-
-/// Serves the page, and rebuilds it on every change, until interrupted.
-///
-/// # Errors
-/// The port is taken, or a tool is missing.
-pub(crate) fn serve(options: &ServeOptions) -> Result<()> {
-    let tools = tools::for_page(options.profile)?;
-    let address = format!("127.0.0.1:{}", options.port);
-    drop(TcpListener::bind(&address).with_context(|| {
-        format!("{address} is taken; choose another port with `cargo xtask serve --port 8081`")
-    })?);
-    println!("\nThe page will be at http://{address}/ once it is built (Ctrl-C ends).\n");
-    let mut trunk = trunk(&tools)?;
-    // A folder of its own, so that `test` and `build` can run meanwhile.
-    let dist = root().join("target/raft-lab/serve");
-    std::fs::create_dir_all(&dist)?;
-    // The browser must not keep what is being changed: see `site::Audience`.
-    trunk.env("RAFT_LAB_SERVE", "yes");
-    trunk.args(["serve", "--offline", "--port", &options.port.to_string(), "--dist"]).arg(dist);
-    if options.profile == Profile::Release {
-        trunk.arg("--release");
-        without_folders(&mut trunk)?;
+/// The page does not build.
+pub(crate) fn release_if_changed(run: impl FnOnce(&mut Command) -> Result<()>) -> Result<()> {
+    let settings = ["RAFT_LAB_URL", "RAFT_LAB_EDIT_URL", "RAFT_LAB_REPORT_URL"];
+    let inputs =
+        format!("{} {} {:?}", state(&CODE), state(&["lessons"]), settings.map(std::env::var));
+    let all = || format!("{inputs} {}", state(&["dist"]));
+    if fs::read_to_string(stamp()).is_ok_and(|stamp| stamp == all()) {
+        println!("dist/ is up to date");
+        return Ok(());
     }
-    become_program(trunk)
+    run(&mut build_command(Profile::Release)?)?;
+    Ok(fs::write(stamp(), all())?)
 }
 
-/// Lets the program take this one's place, so that what ends `cargo xtask` ends it.
-#[cfg(unix)]
-fn become_program(mut program: Command) -> Result<()> {
-    use std::os::unix::process::CommandExt;
-    let error = program.exec();
-    Err(error).with_context(|| format!("cannot run `{}`", typed(&program)))
+/// The file that says what `dist/` was built from.
+fn stamp() -> PathBuf {
+    target().join("raft-lab/release.txt")
 }
 
-/// Runs the program to its end: Windows knows nothing closer.
-#[cfg(not(unix))]
-fn become_program(mut program: Command) -> Result<()> {
-    run(&mut program)
+/// A number that changes with each file below these paths of the repository.
+pub(crate) fn state(paths: &[&str]) -> u64 {
+    fn sum(path: &Path) -> u64 {
+        // A file can be gone by now, as editors replace them.
+        let Ok(metadata) = fs::metadata(path) else { return 0 };
+        if metadata.is_dir() {
+            let entries = fs::read_dir(path).into_iter().flatten().flatten();
+            // Hidden files are editors' own.
+            let shown = entries.filter(|it| !it.file_name().to_string_lossy().starts_with('.'));
+            return shown.fold(0, |all, entry| all.wrapping_add(sum(&entry.path())));
+        }
+        let mut hasher = DefaultHasher::new();
+        (path, metadata.len(), metadata.modified().ok()).hash(&mut hasher);
+        hasher.finish()
+    }
+    paths.iter().fold(0, |all, path| all.wrapping_add(sum(&root().join(path))))
 }
 
 /// Keeps the folders of this machine out of what is published.
@@ -118,34 +167,4 @@ pub(crate) fn without_folders(build: &mut Command) -> Result<()> {
     let flags = format!("--remap-path-prefix={}=~", home.display());
     build.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags);
     Ok(())
-}
-
-fn trunk(tools: &Tools) -> Result<Command> {
-    // Trunk stays off the network, since all that it would fetch is there; but it then tells cargo to
-    // stay off it too, and a fresh machine has no crates yet.
-    run(&mut cargo("fetch --quiet"))?;
-    let mut trunk = command("trunk");
-    trunk.env("PATH", tools.path()?);
-    // Its errors are about our page; where in Trunk they came from helps nobody.
-    trunk.env("RUST_BACKTRACE", "0");
-    // NO_COLOR=1 is what people set, and what Trunk refuses: it wants true or false.
-    if std::env::var_os("NO_COLOR").is_some() {
-        trunk.env("NO_COLOR", "true");
-    }
-    Ok(trunk)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Options may come in any order; a wrong one says what is known.
-    #[test]
-    fn options_are_read() {
-        let parsed = ServeOptions::parse(&["--port", "9000", "--release"]).unwrap();
-        assert_eq!(parsed, ServeOptions { profile: Profile::Release, port: 9000 });
-        for wrong in [&["--port"][..], &["--port", "x"], &["--port", "0"], &["--open"]] {
-            assert!(ServeOptions::parse(wrong).is_err(), "{wrong:?}");
-        }
-    }
 }

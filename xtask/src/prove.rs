@@ -5,12 +5,13 @@
 //! it was asked for. What simulates is built for speed (profile `bench`).
 
 use std::process::ExitCode;
+use std::time::Duration;
 
 use anyhow::{Context, Result};
 
-use crate::command::{cargo, root};
+use crate::command::cargo;
 use crate::results::{self, Section};
-use crate::stages::{Stage, Stages};
+use crate::stages::{Skips, Stage, Stages};
 use crate::suite::{self, SEEDS};
 use crate::{browser, etcd};
 
@@ -67,28 +68,34 @@ impl<'a> Options<'a> {
 pub(crate) fn prove(arguments: &[&str]) -> Result<ExitCode> {
     let Options { only, minutes } = Options::parse(arguments)?;
     let mut stages = Stages::new(&only);
-    stages.run("lockstep", 30, lockstep);
-    stages.run("linearizability", 15, linearizability);
-    stages.run("lines", 10, lines);
-    stages.run("time-travel", 60, time_travel);
-    stages.run("etcd", 60, |stage| etcd::differential(stage, OPERATIONS));
-    stages.run("fuzz", minutes + 20, |stage| fuzz(stage, minutes));
-    let hashes = root().join("target/raft-lab/hashes-prove.txt");
-    stages.run("determinism", 30, |stage| {
-        stage.passed += SEEDS;
-        suite::determinism(SEEDS, &hashes)
+    stages.run("lockstep", "runs raft-core beside the crate `raft`", lockstep);
+    stages.run("linearizability", "compares two checkers of histories", linearizability);
+    stages.run("lines", "parses random command lines", lines);
+    stages.run("time-travel", "continues copies of clusters and sessions", time_travel);
+    stages.run("etcd", "compares the store with a real etcd", |stage| {
+        etcd::differential(stage, OPERATIONS)
     });
-    if stages.run("page", 20, suite::build_page) {
-        stages.run("wasm", 20, |stage| browser::determinism(stage, SEEDS, &hashes));
-        stages.run("readers", 60, readers);
-        stages.run("long-run", 25, browser::long_run);
-    } else {
-        stages.skip("wasm", "no page");
-        stages.skip("readers", "no page");
-        stages.skip("long-run", "no page");
-    }
+    stages.run("fuzz", "searches for bugs", |stage| fuzz(stage, minutes));
+    stages.run("determinism", "compares the traces of debug and release builds", |stage| {
+        suite::build(stage)?;
+        suite::determinism(stage, SEEDS)?;
+        stage.counts.passed += SEEDS;
+        Ok(())
+    });
+    let on_page = |work: fn(&mut Stage) -> Result<()>| {
+        move |stage: &mut Stage| {
+            suite::build(stage)?;
+            suite::release(stage)?;
+            work(stage)
+        }
+    };
+    stages.run("page", "builds the optimised page in dist/", on_page(|_| Ok(())));
+    let wasm = on_page(|stage| browser::determinism(stage, SEEDS));
+    stages.run("wasm", "compares the page's traces with the native ones", wasm);
+    stages.run("readers", "types through every lesson on every screen", on_page(readers));
+    stages.run("long-run", "writes to the page for 20 minutes", on_page(browser::long_run));
     results::write(&sections(&stages))?;
-    Ok(stages.finish())
+    Ok(stages.finish(Skips::Allowed))
 }
 
 /// What the stages have shown, for `docs/results.md`.
@@ -124,8 +131,9 @@ fn lines(stage: &mut Stage) -> Result<()> {
 
 /// Copies of clusters and of sessions go on as the originals do.
 fn time_travel(stage: &mut Stage) -> Result<()> {
-    let tests = "-p sim --test determinism -p lab --test time_travel";
-    let mut test = cargo(&format!("test --profile bench {tests} -- --nocapture"));
+    let tests = "-p sim --test cluster -p lab --test time_travel";
+    let names = "determinism:: every_way_back";
+    let mut test = cargo(&format!("test --profile bench {tests} -- --nocapture {names}"));
     test.env("RAFT_LAB_POINTS", POINTS.to_string());
     stage.count(&mut test, 2 * POINTS, "points of")
 }
@@ -139,6 +147,7 @@ fn readers(stage: &mut Stage) -> Result<()> {
 
 /// As many seeds as there is time for, on all processors.
 fn fuzz(stage: &mut Stage, minutes: u64) -> Result<()> {
+    stage.allow(Duration::from_secs(60 * minutes));
     let command = format!("run -q --profile bench -p lab -- fuzz --minutes {minutes}");
     stage.count(&mut cargo(&command), 1, "seeds,")
 }

@@ -1,13 +1,40 @@
-//! Stages: named steps with a time limit each, whose tests are counted, with a table at the end.
+//! Stages: named steps whose tests are counted, with a table at the end.
 
 use std::collections::VecDeque;
 use std::io::IsTerminal;
+use std::ops::AddAssign;
 use std::process::{Command, ExitCode};
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 
 use crate::command;
+
+/// Time after which a stage counts as hanging, beyond what it was asked to take.
+const HANG: Duration = Duration::from_secs(2 * 60 * 60);
+
+/// What a skipped stage means for the exit status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Skips {
+    Allowed,
+    Fail,
+}
+
+/// Numbers of tests. A stage without tests of its own counts as one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Counts {
+    pub(crate) passed: u64,
+    pub(crate) failed: u64,
+    pub(crate) skipped: u64,
+}
+
+impl AddAssign for Counts {
+    fn add_assign(&mut self, other: Counts) {
+        self.passed += other.passed;
+        self.failed += other.failed;
+        self.skipped += other.skipped;
+    }
+}
 
 /// What ran so far.
 pub(crate) struct Stages {
@@ -20,20 +47,19 @@ pub(crate) struct Stages {
 struct Done {
     name: &'static str,
     took: Duration,
-    passed: u64,
-    failed: u64,
+    counts: Counts,
     told: Vec<String>,
-    error: Option<String>,
+    /// Why it failed, or what it skipped.
+    remark: String,
     tail: Tail,
 }
 
 /// A stage at work.
 pub(crate) struct Stage {
-    end: Instant,
-    /// Tests that passed; a stage without tests of its own counts as one.
-    pub(crate) passed: u64,
-    /// Tests that failed.
-    pub(crate) failed: u64,
+    limit: Duration,
+    pub(crate) counts: Counts,
+    /// Why something was skipped.
+    skipped: String,
     /// Lines of output that say what was shown.
     told: Vec<String>,
     /// Of the newest command.
@@ -87,88 +113,87 @@ impl Stages {
     pub(crate) fn run(
         &mut self,
         name: &'static str,
-        limit_minutes: u64,
+        what: &str,
         work: impl FnOnce(&mut Stage) -> Result<()>,
     ) -> bool {
         if !self.wanted(name) {
             return true;
         }
-        println!("\n── {name} (at most {limit_minutes} min)");
+        println!("\n── {name}: {what}");
         let start = Instant::now();
-        let end = start + Duration::from_secs(60 * limit_minutes);
+        let (counts, tail) = (Counts::default(), Tail::default());
         let mut stage =
-            Stage { end, passed: 0, failed: 0, told: Vec::new(), tail: Tail::default() };
-        let result = work(&mut stage).and_then(|()| match stage.failed {
-            0 if Instant::now() > end => bail!("took longer than {limit_minutes} min"),
-            0 => Ok(()),
-            failed => bail!("{failed} failed"),
-        });
-        let error = result.err().map(|error| format!("{error:#}"));
-        if let Some(error) = &error {
-            stage.failed = stage.failed.max(1);
-            println!("error: {error}");
-        } else {
-            stage.passed = stage.passed.max(1);
+            Stage { limit: HANG, counts, skipped: String::new(), told: Vec::new(), tail };
+        let result = work(&mut stage);
+        let Stage { mut counts, skipped: mut remark, told, tail, .. } = stage;
+        if counts.failed > 0 || result.is_err() {
+            remark = result.map_or_else(|it| format!("{it:#}"), |()| "a test failed".to_owned());
+            counts.failed = counts.failed.max(1);
+            println!("error: {remark}");
+        } else if counts.skipped == 0 {
+            counts.passed = counts.passed.max(1);
         }
         let took = start.elapsed();
-        println!("── {name}: {} in {}", verdict(error.is_none()), seconds(took));
-        let ok = error.is_none();
-        let Stage { passed, failed, told, tail, .. } = stage;
-        self.done.push(Done { name, took, passed, failed, told, error, tail });
-        ok
+        println!("── {name}: {} in {}", verdict(counts), seconds(took));
+        self.done.push(Done { name, took, counts, told, remark, tail });
+        counts.failed == 0
     }
 
     /// Notes that a stage could not run, since one that it needs failed.
     pub(crate) fn skip(&mut self, name: &'static str, because: &str) {
-        if self.wanted(name) {
-            let error = Some(format!("not run: {because}"));
-            self.done.push(Done {
-                name,
-                took: Duration::ZERO,
-                passed: 0,
-                failed: 1,
-                told: Vec::new(),
-                error,
-                tail: Tail::default(),
-            });
-        }
+        self.run(name, "can't run", |stage| {
+            stage.skip(because);
+            Ok(())
+        });
     }
 
     /// The stages that passed, with what they said that they had shown.
     pub(crate) fn told(&self) -> impl Iterator<Item = (&'static str, Duration, &[String])> {
-        let passed = self.done.iter().filter(|done| done.error.is_none());
+        let passed = self.done.iter().filter(|done| done.counts.failed == 0);
         passed.map(|done| (done.name, done.took, done.told.as_slice()))
     }
 
-    /// Prints the table and, as the last line, `N passed, N failed`.
-    pub(crate) fn finish(self) -> ExitCode {
-        let shown = |done: &&Done| done.error.is_some() && !done.tail.lines.is_empty();
+    /// Prints the table and, as the last line, `N passed, N failed, N skipped`.
+    pub(crate) fn finish(self, skips: Skips) -> ExitCode {
+        let shown = |done: &&Done| done.counts.failed > 0 && !done.tail.lines.is_empty();
         for done in self.done.iter().filter(shown) {
             println!("\n── {} failed; the last lines:", done.name);
             done.tail.lines.iter().for_each(|line| println!("{line}"));
         }
-        println!("\n{:<22} {:>8} {:>8} {:>8}", "stage", "time", "passed", "failed");
-        for done in &self.done {
-            let error = done.error.as_deref().map(first_line).unwrap_or_default();
-            println!(
-                "{:<22} {:>8} {:>8} {:>8}  {error}",
-                done.name,
-                seconds(done.took),
-                done.passed,
-                done.failed,
-            );
+        println!(
+            "\n{:<16} {:>8} {:>8} {:>8} {:>8}",
+            "stage", "time", "passed", "failed", "skipped"
+        );
+        let mut all = Counts::default();
+        for Done { name, took, counts, remark, .. } in &self.done {
+            let (Counts { passed, failed, skipped }, took) = (counts, seconds(*took));
+            let remark = first_line(remark);
+            println!("{name:<16} {took:>8} {passed:>8} {failed:>8} {skipped:>8}  {remark}");
+            all += *counts;
         }
         let total: Duration = self.done.iter().map(|done| done.took).sum();
-        println!("{:<22} {:>8}\n", "together", seconds(total));
-        let passed: u64 = self.done.iter().map(|done| done.passed).sum();
-        let failed: u64 = self.done.iter().map(|done| done.failed).sum();
-        println!("{passed} passed, {failed} failed");
-        if failed == 0 && passed > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+        println!("{:<16} {:>8}\n", "together", seconds(total));
+        println!("{} passed, {} failed, {} skipped", all.passed, all.failed, all.skipped);
+        let is_whole = all.skipped == 0 || skips == Skips::Allowed;
+        let is_good = all.failed == 0 && is_whole && !self.done.is_empty();
+        if is_good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
     }
 }
 
 impl Stage {
-    /// Runs a command in what is left of the stage's time, and counts the tests it reports.
+    /// Counts a part of this stage as skipped.
+    pub(crate) fn skip(&mut self, because: &str) {
+        println!("SKIPPED: {because}");
+        self.counts.skipped += 1;
+        because.clone_into(&mut self.skipped);
+    }
+
+    /// Gives each command this much more time before it counts as hanging.
+    pub(crate) fn allow(&mut self, time: Duration) {
+        self.limit += time;
+    }
+
+    /// Runs a command, and counts the tests it reports.
     ///
     /// # Errors
     /// As [`command::watch`].
@@ -176,13 +201,13 @@ impl Stage {
         self.run_seeing(command, &mut |_| {})
     }
 
-    /// Runs a command in what is left of the stage's time, and counts not its tests but what it says
+    /// Runs a command, and counts not its tests but what it says
     /// that it did: the numbers before `what` in its output.
     ///
     /// # Errors
     /// As [`command::watch`]; also if it did less than what was `wanted`.
     pub(crate) fn count(&mut self, command: &mut Command, wanted: u64, what: &str) -> Result<()> {
-        let before = self.passed;
+        let before = self.counts.passed;
         let mut counted = 0;
         let mut told = Vec::new();
         self.run_seeing(command, &mut |line| {
@@ -196,7 +221,7 @@ impl Stage {
         if counted < wanted {
             bail!("it says {counted} {what}, where {wanted} were asked for");
         }
-        self.passed = before + counted;
+        self.counts.passed = before + counted;
         self.told.extend(told);
         Ok(())
     }
@@ -205,42 +230,42 @@ impl Stage {
         if std::io::stdout().is_terminal() {
             command.env("CARGO_TERM_COLOR", "always");
         }
-        let left = self.end.saturating_duration_since(Instant::now());
-        let (passed, failed) = (&mut self.passed, &mut self.failed);
+        let counts = &mut self.counts;
         self.tail = Tail::default();
         let tail = &mut self.tail;
-        command::watch(command, left, &mut |line| {
+        command::watch(command, self.limit, &mut |line| {
             println!("{line}");
             tail.push(line);
             see(line);
-            let counted = tests_in(line);
-            *passed += counted.0;
-            *failed += counted.1;
+            *counts += tests_in(line);
         })
     }
 }
 
-/// Tests that passed and failed, if the line is a summary of Rust's test harness or of Node's.
-fn tests_in(line: &str) -> (u64, u64) {
+/// The tests that a line counts, if it is in a summary of Rust's harness, Node's or Playwright's.
+/// Rust's ignored tests belong to other stages.
+fn tests_in(line: &str) -> Counts {
     let line = without_colours(line);
-    let number = |text: &str| text.trim().parse().unwrap_or(0);
-    if let Some(counts) = line.trim().strip_prefix("test result: ") {
-        let mut found = (0, 0);
-        for part in counts.split(['.', ';']) {
-            if let Some(passed) = part.strip_suffix(" passed") {
-                found.0 = number(passed);
-            } else if let Some(failed) = part.strip_suffix(" failed") {
-                found.1 = number(failed);
-            }
+    let mut counts = Counts::default();
+    let mut add = |number: &str, what: &str| {
+        let number: u64 = number.parse().unwrap_or(0);
+        match what.split(" (").next().unwrap_or(what) {
+            "passed" | "pass" => counts.passed += number,
+            "failed" | "fail" | "cancelled" | "interrupted" => counts.failed += number,
+            "skipped" | "did not run" => counts.skipped += number,
+            _ => {}
         }
-        return found;
+    };
+    if let Some(parts) = line.strip_prefix("test result: ") {
+        let parts = parts.split(['.', ';']).filter_map(|part| part.trim().split_once(' '));
+        parts.for_each(|(number, what)| add(number, what));
+    } else if let Some((what, number)) = line.strip_prefix("ℹ ").and_then(|it| it.split_once(' '))
+    {
+        add(number, what);
+    } else if let Some((number, what)) = line.strip_prefix("  ").and_then(|it| it.split_once(' ')) {
+        add(number, what);
     }
-    let summary = line.strip_prefix("ℹ ").or_else(|| line.strip_prefix("# "));
-    match summary.and_then(|counts| counts.split_once(' ')) {
-        Some(("pass", passed)) => (number(passed), 0),
-        Some(("fail" | "cancelled", failed)) => (0, number(failed)),
-        _ => (0, 0),
-    }
+    counts
 }
 
 /// Whether a line is Rust's test harness speaking, and not a test.
@@ -272,8 +297,13 @@ fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or_default()
 }
 
-fn verdict(ok: bool) -> &'static str {
-    if ok { "passed" } else { "FAILED" }
+fn verdict(counts: Counts) -> &'static str {
+    match counts {
+        Counts { failed: 1.., .. } => "FAILED",
+        Counts { skipped: 0, .. } => "passed",
+        Counts { passed: 0, .. } => "SKIPPED",
+        Counts { .. } => "partly SKIPPED",
+    }
 }
 
 fn seconds(duration: Duration) -> String {
@@ -284,10 +314,16 @@ fn seconds(duration: Duration) -> String {
 mod tests {
     use super::*;
 
-    /// Summaries of both harnesses are counted, coloured or not, and other lines are not.
+    /// Summaries of all harnesses are counted, coloured or not, and other lines are not.
     #[test]
     fn summaries_are_counted() {
-        let check = |line, counts| assert_eq!(tests_in(line), counts, "{line}");
+        let check = |line, (passed, failed)| {
+            assert_eq!(tests_in(line), Counts { passed, failed, skipped: 0 }, "{line}");
+        };
+        check("\u{1b}[32m  250 passed\u{1b}[39m (3.1m)", (250, 0));
+        check("  2 failed", (0, 2));
+        check("  ✓  17 [browser] › it passed (2.0s)", (0, 0));
+        assert_eq!(tests_in("  4 did not run").skipped, 4);
         check(
             "test result: ok. 12 passed; 0 failed; 1 ignored; 0 measured; 3 filtered out",
             (12, 0),
@@ -295,7 +331,7 @@ mod tests {
         check("test result: \u{1b}[31mFAILED\u{1b}[m. 3 passed; 2 failed; 0 ignored", (3, 2));
         check("\u{1b}[34mℹ pass 7\u{1b}[39m", (7, 0));
         check("ℹ fail 2", (0, 2));
-        check("# cancelled 1", (0, 1));
+        check("ℹ cancelled 1", (0, 1));
         check("ℹ tests 9", (0, 0));
         check("test kv::put ... ok", (0, 0));
     }
@@ -309,9 +345,9 @@ mod tests {
             let mut stages = Stages::new(&[]);
             let mut shell = Command::new("sh");
             shell.args(["-c", script]);
-            stages.run("some", 1, |stage| stage.count(&mut shell, 30, "seeds,"));
+            stages.run("some", "", |stage| stage.count(&mut shell, 30, "seeds,"));
             let done = &stages.done[0];
-            assert_eq!((done.passed, done.failed == 0), (passed, good), "{script}");
+            assert_eq!((done.counts.passed, done.counts.failed == 0), (passed, good), "{script}");
         };
         check("echo 'test fuzz ... 20 seeds, well'; echo '17 seeds, 3 events'", 37, true);
         check("echo '29 seeds, 3 events'", 0, false);
@@ -335,22 +371,39 @@ mod tests {
     #[test]
     fn a_failing_stage_counts() {
         let mut stages = Stages::new(&[]);
-        assert!(stages.run("good", 1, |_| Ok(())));
-        assert!(!stages.run("bad", 1, |stage| {
-            stage.passed = 5;
+        assert!(stages.run("good", "", |_| Ok(())));
+        assert!(!stages.run("bad", "", |stage| {
+            stage.counts.passed = 5;
             bail!("no")
         }));
         stages.skip("later", "bad failed");
-        let counts: Vec<_> = stages.done.iter().map(|done| (done.passed, done.failed)).collect();
-        assert_eq!(counts, [(1, 0), (5, 1), (0, 1)]);
+        let counts = stages.done.iter().map(|done| done.counts);
+        let counts: Vec<_> = counts.map(|it| (it.passed, it.failed, it.skipped)).collect();
+        assert_eq!(counts, [(1, 0, 0), (5, 1, 0), (0, 0, 1)]);
+        assert_eq!(stages.finish(Skips::Allowed), ExitCode::FAILURE);
+    }
+
+    #[test]
+    fn a_skipped_stage_does_not_count_as_passed() {
+        for (skips, status) in
+            [(Skips::Allowed, ExitCode::SUCCESS), (Skips::Fail, ExitCode::FAILURE)]
+        {
+            let mut stages = Stages::new(&[]);
+            stages.run("firefox", "", |stage| {
+                stage.skip("there is none");
+                Ok(())
+            });
+            assert_eq!(stages.done[0].counts, Counts { passed: 0, failed: 0, skipped: 1 });
+            assert_eq!(stages.finish(skips), status);
+        }
     }
 
     /// Naming stages leaves the others out, and what needs them runs on what is there.
     #[test]
     fn only_what_was_named_runs() {
         let mut stages = Stages::new(&["brow"]);
-        assert!(stages.run("page", 1, |_| bail!("must not run")));
-        assert!(stages.run("browser", 1, |_| Ok(())));
+        assert!(stages.run("page", "", |_| bail!("must not run")));
+        assert!(stages.run("browser", "", |_| Ok(())));
         assert_eq!(stages.done.len(), 1);
     }
 }

@@ -1,134 +1,240 @@
-//! What `check` and `test` do, stage after stage.
+//! The stages of `check`, `test` and `test --all`, and what each of them does.
 
-use std::fs;
-use std::path::Path;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, cargo_test, command, root};
+use crate::command::{WORKSPACE, ask, cargo, cargo_test, command, program, root};
 use crate::page::{self, Profile};
-use crate::stages::{Stage, Stages};
+use crate::stages::{Skips, Stage, Stages};
 use crate::tools::{self, WASM};
 use crate::{browser, etcd, package};
 
-/// Seeds whose traces must be the same in debug, release and WebAssembly: 20 seconds for all three.
+/// Seeds whose traces must be the same in debug, release and WebAssembly.
 pub(crate) const SEEDS: u64 = 1_000;
 
 /// Operations that the store and a real etcd do alike: ten seconds.
 const OPERATIONS: u64 = 3_000;
 
-/// Formatting, clippy and fast tests.
-pub(crate) fn check() -> ExitCode {
-    let mut stages = Stages::new(&[]);
-    quick(&mut stages);
-    stages.finish()
+/// The first command that runs a stage. Each command also runs the stages of those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Scope {
+    Check,
+    Test,
+    All,
 }
 
-/// Everything, or only the stages whose names begin with one of `only`.
-pub(crate) fn test(only: &[&str]) -> ExitCode {
-    let mut stages = Stages::new(only);
-    quick(&mut stages);
-    stages.run("lessons", 5, |stage| stage.run(&mut cargo("run -q -p lab -- lessons check")));
-    stages.run("convict", 5, convict);
-    stages.run("etcd", 40, |stage| {
+/// A stage, before it runs.
+struct Step {
+    name: &'static str,
+    /// What it does, as the output announces it.
+    what: &'static str,
+    /// The stages that build what it runs.
+    needs: &'static [&'static str],
+    work: fn(&mut Stage) -> Result<()>,
+}
+
+const fn step(
+    name: &'static str,
+    what: &'static str,
+    needs: &'static [&'static str],
+    work: fn(&mut Stage) -> Result<()>,
+) -> Step {
+    Step { name, what, needs, work }
+}
+
+const BUILD: &[&str] = &["build"];
+const PAGE: &[&str] = &["build", "tools", "page"];
+const RELEASE: &[&str] = &["build", "release"];
+
+const CHECK: [Step; 6] = [
+    step("format", "checks the formatting", &[], format),
+    step("clippy", "lints the native code", &[], clippy),
+    step("clippy-wasm", "lints the page's code", &[], clippy_wasm),
+    step("javascript", "lints the JavaScript and checks its types", &[], browser::lint),
+    step("build", "compiles `lab` and the native tests", &[], build),
+    step("native", "runs the native tests", BUILD, native),
+];
+
+const TEST: [Step; 5] = [
+    step("lessons", "checks every lesson's goals and claims", BUILD, lessons),
+    step("convict", "gives traces to an independent checker", BUILD, convict),
+    step("tools", "finds or fetches Trunk and wasm-bindgen", &[], |_| {
+        tools::for_page(Profile::Test).map(drop)
+    }),
+    step("page", "builds the page for the tests", &["build", "tools"], |stage| {
+        stage.run(&mut page::build_command(Profile::Test)?)
+    }),
+    step("browser", "tries each lesson and feature once in Chromium", PAGE, |stage| {
+        browser::project(stage, "browser", Profile::Test)
+    }),
+];
+
+const ALL: [Step; 10] = [
+    step("etcd", "compares the lab with four releases of a real etcd", BUILD, |stage| {
         etcd::differential(stage, OPERATIONS)?;
-        etcd::transcripts(stage, || {
-            if only.is_empty() {
-                build_ahead();
+        etcd::transcripts(stage)
+    }),
+    step("determinism", "compares the traces of debug and release builds", BUILD, |stage| {
+        determinism(stage, SEEDS)
+    }),
+    step("release", "builds the optimised page in dist/", BUILD, release),
+    step("package", "packs the npm package", RELEASE, |_| package::package()),
+    step("matrix", "tries every lesson, screen and theme in Chromium", RELEASE, |stage| {
+        browser::project(stage, "matrix", Profile::Release)
+    }),
+    step("long", "runs the tests that simulate for minutes", RELEASE, |stage| {
+        stage.run(&mut cargo_test("--lib -- --ignored long_run"))?;
+        browser::project(stage, "long", Profile::Release)
+    }),
+    step("typing", "types through every lesson in real time", RELEASE, |stage| {
+        browser::project(stage, "typing", Profile::Release)
+    }),
+    step("firefox", "tries the page in Firefox", RELEASE, browser::firefox),
+    step("webkit", "tries the page in WebKit", RELEASE, browser::webkit),
+    step("lighthouse", "has Lighthouse judge the page", RELEASE, |stage| {
+        browser::project(stage, "lighthouse", Profile::Release)
+    }),
+];
+
+fn steps() -> impl Iterator<Item = (Scope, &'static Step)> {
+    let scopes = [(Scope::Check, &CHECK[..]), (Scope::Test, &TEST[..]), (Scope::All, &ALL[..])];
+    scopes.into_iter().flat_map(|(scope, steps)| steps.iter().map(move |step| (scope, step)))
+}
+
+/// The stages whose names begin with one of `names`, with those that they need. Without names, all
+/// stages of the scope.
+///
+/// # Errors
+/// A name fits no stage.
+fn choose(scope: Scope, names: &[&str]) -> Result<Vec<&'static Step>> {
+    if let Some(name) = names.iter().find(|name| !steps().any(|it| it.1.name.starts_with(**name))) {
+        let known: Vec<&str> = steps().map(|(_, step)| step.name).collect();
+        bail!("there is no stage `{name}`; there are {}", known.join(", "));
+    }
+    let is_asked = |(of, step): &(Scope, &Step)| match names {
+        [] => *of <= scope,
+        names => names.iter().any(|name| step.name.starts_with(name)),
+    };
+    let asked = steps().filter(is_asked);
+    let wanted: Vec<&str> = asked.flat_map(|(_, it)| [&[it.name], it.needs].concat()).collect();
+    Ok(steps().map(|(_, step)| step).filter(|step| wanted.contains(&step.name)).collect())
+}
+
+/// The linters and the native tests.
+///
+/// # Errors
+/// None: the table tells what failed.
+pub(crate) fn check() -> Result<ExitCode> {
+    Ok(run(&choose(Scope::Check, &[])?, Skips::Allowed))
+}
+
+/// `cargo xtask test`, with its options and the names of stages.
+///
+/// # Errors
+/// An option or stage is unknown.
+pub(crate) fn test(arguments: &[&str]) -> Result<ExitCode> {
+    let (mut scope, mut skips, mut names) = (Scope::Test, Skips::Allowed, Vec::new());
+    for argument in arguments {
+        match *argument {
+            "--all" => scope = Scope::All,
+            "--no-skip" => skips = Skips::Fail,
+            option if option.starts_with('-') => {
+                bail!("test knows stages, --all and --no-skip, not `{option}`");
             }
-        })
-    });
-    let hashes = root().join("target/raft-lab/hashes.txt");
-    stages.run("determinism", 8, |_| determinism(SEEDS, &hashes));
-    stages.run("tools", 40, |_| tools::for_page(Profile::Release).map(drop));
-    if !stages.run("page", 15, build_page) {
-        stages.skip("browser", "no page");
-        stages.skip("firefox", "no page");
-        stages.skip("webkit", "no page");
-        stages.skip("lighthouse", "no page");
-        return stages.finish();
-    }
-    stages.run("package", 1, |_| package::package());
-    stages.run("browser", 60, |stage| browser::test(stage, &hashes));
-    stages.run("firefox", 5, browser::firefox);
-    stages.run("webkit", 5, browser::webkit);
-    stages.run("lighthouse", 8, browser::lighthouse);
-    stages.finish()
-}
-
-/// Builds with spare processor time what later stages need, tools too. They report the errors.
-fn build_ahead() {
-    for build in ["build --release --no-default-features -p lab", "xtask build"].map(cargo) {
-        let _ = command("nice")
-            .args(["-n", "19"])
-            .arg(build.get_program())
-            .args(build.get_args())
-            .output();
-    }
-}
-
-fn quick(stages: &mut Stages) {
-    stages.run("format", 1, |stage| {
-        tools::component("rustfmt", "fmt")?;
-        stage.run(&mut cargo("fmt --all --check"))
-    });
-    stages.run("clippy", 6, |stage| {
-        tools::component("clippy", "clippy")?;
-        let features = "--features xtask/pages";
-        stage
-            .run(&mut cargo(&format!("clippy --workspace --all-targets {features} -- -D warnings")))
-    });
-    stages.run("clippy-wasm", 6, |stage| {
-        tools::wasm_target()?;
-        for program in ["--lib --features page", "--bins --features widgets,renderer"] {
-            let what = format!("clippy --target {WASM} -p raft-lab {program} -- -D warnings");
-            stage.run(&mut cargo(&what))?;
+            name => names.push(name),
         }
-        Ok(())
-    });
-    stages.run("javascript", 6, browser::lint);
-    stages.run("native", 20, |stage| {
-        let mut test = cargo_test("--no-fail-fast");
-        // Real etcd has a stage of its own.
-        stage.run(test.env("ETCD_OPERATIONS", "0"))
-    });
+    }
+    Ok(run(&choose(scope, &names)?, skips))
+}
+
+fn run(steps: &[&Step], skips: Skips) -> ExitCode {
+    let mut stages = Stages::new(&[]);
+    let mut failed: Vec<&str> = Vec::new();
+    for (place, step) in steps.iter().enumerate() {
+        if let Some(need) = step.needs.iter().find(|need| failed.contains(need)) {
+            stages.skip(step.name, &format!("the stage {need} failed"));
+            continue;
+        }
+        let what = format!("{} ({} of {})", step.what, place + 1, steps.len());
+        if !stages.run(step.name, &what, step.work) {
+            failed.push(step.name);
+        }
+    }
+    stages.finish(skips)
+}
+
+fn format(stage: &mut Stage) -> Result<()> {
+    tools::component("rustfmt", "fmt")?;
+    stage.run(&mut cargo("fmt --all --check"))
+}
+
+fn clippy(stage: &mut Stage) -> Result<()> {
+    tools::component("clippy", "clippy")?;
+    stage.run(&mut cargo(&format!("clippy {WORKSPACE} --all-targets -- -D warnings")))
+}
+
+fn clippy_wasm(stage: &mut Stage) -> Result<()> {
+    tools::wasm_target()?;
+    let programs = "-p raft-lab --lib --bins --features page,widgets,renderer";
+    stage.run(&mut cargo(&format!("clippy --target {WASM} {programs} -- -D warnings")))
+}
+
+/// Builds all native code once. Later stages run these programs, and compile nothing.
+///
+/// # Errors
+/// It doesn't compile.
+pub(crate) fn build(stage: &mut Stage) -> Result<()> {
+    let targets = "--tests --bin lab --bin pages";
+    stage.run(&mut cargo(&format!("build --profile test {WORKSPACE} {targets}")))
+}
+
+fn native(stage: &mut Stage) -> Result<()> {
+    // Real etcd has a stage of its own.
+    stage.run(cargo_test("--no-fail-fast").env("ETCD_OPERATIONS", "0"))
+}
+
+fn lessons(stage: &mut Stage) -> Result<()> {
+    stage.run(command(program("debug", "lab")).args(["lessons", "check"]))
 }
 
 /// A judge that knows no more than `docs/trace.md` says sees runs of the lab.
 fn convict(stage: &mut Stage) -> Result<()> {
     tools::node("the outside judge")?;
+    let files = std::fs::read_dir(root().join("tests/convict"))?.flatten().map(|it| it.path());
+    let mut files: Vec<PathBuf> =
+        files.filter(|file| file.to_string_lossy().ends_with(".test.mjs")).collect();
+    files.sort();
     let mut node = command("node");
-    node.args(["--test", "--test-reporter=spec"]);
-    stage.run(node.args(browser::test_files(&root().join("tests/convict"))?))
+    node.args(["--test", "--test-reporter=spec"]).env("RAFT_LAB", program("debug", "lab"));
+    stage.run(node.args(files))
 }
 
-/// Builds the release page.
+/// Builds the release page, unless nothing has changed since its last build.
 ///
 /// # Errors
 /// It does not build, or a tool is missing.
-pub(crate) fn build_page(stage: &mut Stage) -> Result<()> {
-    stage.run(&mut page::build_command(&tools::for_page(Profile::Release)?)?)
+pub(crate) fn release(stage: &mut Stage) -> Result<()> {
+    page::release_if_changed(|trunk| stage.run(trunk.env(page::HOOK, program("debug", "pages"))))
 }
 
-/// One seed, one trace: in debug and in release. Counts the seeds, and writes their hashes into a
-/// file, for the browser tests to compare WebAssembly's with.
+/// Checks that each seed gives one trace in debug and in release.
 ///
 /// # Errors
 /// Two traces differ, or some are missing.
-pub(crate) fn determinism(seeds: u64, hashes: &Path) -> Result<()> {
+pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
     // What `lab hash` does not need is left out, since it would take minutes to build.
-    let trace = |profile: &str| {
-        ask(&mut cargo(&format!("run -q {profile} -p lab -- hash --seeds 1..{seeds}")))
-            .with_context(|| format!("`lab hash` failed (options: `{profile}`)"))
+    stage.run(&mut cargo("build --release --no-default-features -p lab"))?;
+    let hashes = |profile: &str| {
+        println!("{profile}: running {seeds} seeds");
+        let mut lab = command(program(profile, "lab"));
+        ask(lab.args(["hash", "--seeds", &format!("1..{seeds}")]))
+            .with_context(|| format!("`lab hash` failed in {profile}"))
     };
-    let debug = trace("")?;
-    let release = trace("--release --no-default-features")?;
-    compare(&debug, &release, seeds)?;
+    compare(&hashes("debug")?, &hashes("release")?, seeds)?;
     println!("{seeds} seeds: debug and release have the same traces");
-    let dir = hashes.parent().context("a file has a folder")?;
-    fs::create_dir_all(dir)?;
-    Ok(fs::write(hashes, debug + "\n")?)
+    Ok(())
 }
 
 /// Compares the hashes that two builds printed, a line a seed.
@@ -157,5 +263,24 @@ mod tests {
         assert_eq!(error, "debug and release differ: `2 b` and `2 c`");
         assert!(compare("1 a\n2 b", "1 a", 2).is_err());
         assert!(compare("", "", 2).is_err());
+    }
+
+    fn chosen(scope: Scope, names: &[&str]) -> Vec<&'static str> {
+        choose(scope, names).unwrap().iter().map(|step| step.name).collect()
+    }
+
+    #[test]
+    fn runs_slow_stages_only_when_asked() {
+        assert_eq!(chosen(Scope::Check, &[]).last(), Some(&"native"));
+        assert_eq!(chosen(Scope::Test, &[]).last(), Some(&"browser"));
+        assert_eq!(chosen(Scope::All, &[]).len(), steps().count());
+    }
+
+    #[test]
+    fn builds_what_a_named_stage_needs() {
+        assert_eq!(chosen(Scope::Test, &["brow"]), ["build", "tools", "page", "browser"]);
+        assert_eq!(chosen(Scope::Test, &["firefox"]), ["build", "release", "firefox"]);
+        assert_eq!(chosen(Scope::Test, &["clippy"]), ["clippy", "clippy-wasm"]);
+        assert!(choose(Scope::Test, &["native", "safari"]).is_err());
     }
 }

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, root, run, typed, watch};
+use crate::command::{ask, cargo, command, run, typed, watch};
 use crate::page::Profile;
 
 /// How long a download may take before the tool is built instead.
@@ -144,8 +144,8 @@ fn trunk() -> Tool {
 
 /// Its version must equal that of the library: the two share a format that has no stability.
 fn wasm_bindgen() -> Result<Tool> {
-    let lock = std::fs::read_to_string(root().join("Cargo.lock")).context("no Cargo.lock")?;
-    let version = locked_version(&lock, "wasm-bindgen")?;
+    let id = ask(&mut cargo("pkgid wasm-bindgen")).context("Cargo.lock has no wasm-bindgen")?;
+    let version = id.rsplit('@').next().unwrap_or_default().to_owned();
     let triple = match (std::env::consts::OS, std::env::consts::ARCH) {
         ("linux", arch) => Some(format!("{arch}-unknown-linux-musl")),
         ("macos", arch) => Some(format!("{arch}-apple-darwin")),
@@ -367,19 +367,6 @@ fn version_in(text: &str) -> Option<Version> {
     Some(version)
 }
 
-/// The version of a package in Cargo.lock.
-fn locked_version(lock: &str, package: &str) -> Result<String> {
-    let lock: toml::Table = lock.parse().context("Cargo.lock is not as cargo writes it")?;
-    let packages = lock.get("package").and_then(toml::Value::as_array);
-    packages
-        .into_iter()
-        .flatten()
-        .find(|entry| entry.get("name").and_then(toml::Value::as_str) == Some(package))
-        .and_then(|entry| entry.get("version")?.as_str())
-        .map(str::to_owned)
-        .with_context(|| format!("Cargo.lock has no {package}"))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -402,15 +389,6 @@ mod tests {
         let wanted = [0, 21, 14];
         assert!(fits(&[0, 21, 14], &wanted) && fits(&[0, 21, 15], &wanted));
         assert!(!fits(&[0, 21, 9], &wanted) && !fits(&[0, 22, 0], &wanted));
-    }
-
-    /// wasm-bindgen's version comes from the lock file, not from a package with a longer name.
-    #[test]
-    fn the_lock_names_the_version() {
-        let lock = "[[package]]\nname = \"wasm-bindgen-macro\"\nversion = \"1.0.0\"\n\
-                    [[package]]\nname = \"wasm-bindgen\"\nversion = \"0.2.129\"\n";
-        assert_eq!(locked_version(lock, "wasm-bindgen").unwrap(), "0.2.129");
-        assert!(locked_version(lock, "yew").is_err());
     }
 
     /// The program is taken out of a release's archive from the folder that it stands in there, and

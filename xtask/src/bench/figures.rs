@@ -13,6 +13,8 @@ pub(super) enum Place {
     Small,
     /// In Chromium: the page itself.
     Browser,
+    /// In a clean clone, with the tools and the browser installed.
+    Clone,
 }
 
 impl Place {
@@ -28,6 +30,7 @@ impl Place {
             Place::Page => "wasm, as the page",
             Place::Small => "wasm, built for size",
             Place::Browser => "the page in Chromium",
+            Place::Clone => "in a clone, with tools and browser installed",
         }
     }
 }

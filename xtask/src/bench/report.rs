@@ -22,6 +22,8 @@ enum Unit {
     /// Times as much as at the beginning.
     Growth,
     /// Of a number in seconds.
+    Minutes,
+    /// Of a number in seconds.
     Milliseconds,
     /// Of a number in seconds.
     Microseconds,
@@ -38,6 +40,7 @@ impl Unit {
         match self {
             Unit::ASecond => format!("{}/s", thousands(value)),
             Unit::Times | Unit::Growth => format!("{value:.2}×"),
+            Unit::Minutes => format!("{:.1} min", value / 60.0),
             Unit::Milliseconds => format!("{:.1} ms", value * 1e3),
             Unit::Microseconds => format!("{:.1} µs", value * 1e6),
             Unit::Megabytes => format!("{:.1} MB", value / 1e6),
@@ -50,6 +53,7 @@ impl Unit {
         match self {
             Unit::ASecond | Unit::Times => Better::Higher,
             Unit::Growth
+            | Unit::Minutes
             | Unit::Milliseconds
             | Unit::Microseconds
             | Unit::Megabytes
@@ -145,6 +149,7 @@ fn row(name: &str, what: &str, unit: Unit, budget: Option<Budget>) -> Row {
 fn browser_rows() -> Vec<Row> {
     let held = |budget: Budget| Some(Budget { place: Place::Browser, ..budget });
     let ms = Unit::Milliseconds;
+    let stall = |floor: f64| Some(Budget { place: Place::Browser, floor, target: floor });
     vec![
         row("frame/messages", "messages under way, 7 nodes", Unit::Count, None),
         row("frame/median", "a frame's scripting, median", ms, None),
@@ -161,6 +166,10 @@ fn browser_rows() -> Vec<Row> {
         row("load/text-slow", "slow 4G, a quarter of the speed: text", ms, Some(TEXT_SLOW)),
         row("load/moves-slow", "… the cluster moves", ms, Some(MOVES_SLOW)),
         row("load/moves", "cable: the cluster moves", ms, Some(MOVES)),
+        row("stall/paste", "longest stall over 50 ms: 300,000 pasted lines", ms, stall(0.1)),
+        row("stall/writes", "… 20,000 writes to 7 nodes at top speed", ms, stall(0.5)),
+        row("stall/link", "… a link to event 900,000", ms, stall(1.0)),
+        row("stall/elections", "… the widget that runs 10,000 elections", ms, stall(0.5)),
         row(
             "long/ten-minutes-bytes",
             "memory of 10 minutes, 7 nodes, nobody writes",
@@ -175,6 +184,19 @@ fn browser_rows() -> Vec<Row> {
             held(HOUR),
         ),
         row("long/hour-events", "events of that hour", Unit::Count, None),
+    ]
+}
+
+/// The project's own commands, with their limits on two cores.
+fn command_rows() -> Vec<Row> {
+    let within = |floor: f64| Some(Budget { place: Place::Clone, floor, target: floor });
+    let (min, ms) = (Unit::Minutes, Unit::Milliseconds);
+    vec![
+        row("commands/test-clean", "`cargo xtask test`, first run", min, within(1_500.0)),
+        row("commands/test", "`cargo xtask test`, nothing to compile", min, within(600.0)),
+        row("commands/check", "`cargo xtask check`, nothing to compile", min, within(120.0)),
+        row("commands/serve", "`cargo xtask serve`, until the page answers", min, within(240.0)),
+        row("commands/save", "a saved lesson, until the browser shows it", ms, within(3.0)),
     ]
 }
 
@@ -255,6 +277,8 @@ pub(super) fn report(figures: &Figures) -> Report {
     }
     let page = table(&Place::BROWSER, browser_rows(), figures, &mut report.missed);
     report.tables.push(("page", page));
+    let commands = table(&[Place::Clone], command_rows(), figures, &mut report.missed);
+    report.tables.push(("commands", commands));
     report.tables.retain(|(_, table)| !table.is_empty());
     report
 }

@@ -26,15 +26,15 @@ fn main() -> ExitCode {
 fn write_all() -> Result<()> {
     let staged = std::env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from);
     let staged = staged.context("Trunk calls this: there is no TRUNK_STAGING_DIR")?;
-    // Asked for when it runs: checkouts that share a target folder share this program too.
-    let package = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
-    let package = package.context("cargo runs this: there is no CARGO_MANIFEST_DIR")?;
-    let root = package.parent().context("xtask/ has a parent")?;
     let shell = take_page(&staged)?;
     shell.save(&page_folder()?)?;
+    if std::env::var_os("RAFT_LAB_SERVE").is_some() {
+        // `lab site serve` puts the lessons in, each time that they change.
+        return Ok(());
+    }
+    println!("writing the lessons' pages");
 
-    let folder = root.join("lessons");
-    let content = Content::read(&folder).map_err(|errors| {
+    let content = Content::read(Path::new("lessons")).map_err(|errors| {
         let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
         anyhow!("the lessons have errors:\n{}", errors.join("\n"))
     })?;
@@ -44,17 +44,16 @@ fn write_all() -> Result<()> {
             "note: links to these pages will show no picture in chats: set RAFT_LAB_URL (docs/publishing.md)"
         );
     }
-    // Developers want to see their changes, so their browsers keep nothing.
-    let audience = match std::env::var_os("RAFT_LAB_SERVE") {
-        Some(_) => Audience::Author,
-        None => Audience::Readers,
-    };
     let publisher = publisher.with_source_folder("lessons/");
-    Site::of(&shell, &content, &publisher, audience)?.write(&staged)
+    Site::of(&shell, &content, &publisher, Audience::Readers)?.write(&staged)
 }
 
-/// Where `lab site` looks for the built page, too: beside the folder of this program.
+/// The folder that xtask names, or where `lab site` looks for the built page: beside the folder of
+/// this program.
 fn page_folder() -> Result<PathBuf> {
+    if let Some(folder) = std::env::var_os("RAFT_LAB_PAGE") {
+        return Ok(folder.into());
+    }
     let program = std::env::current_exe()?;
     let target = program.parent().and_then(Path::parent).context("the program is in target/")?;
     Ok(target.join("raft-lab/page"))

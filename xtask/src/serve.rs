@@ -1,0 +1,120 @@
+//! `cargo xtask serve`: builds the page, and has `lab site serve` show the lessons in it.
+//!
+//! That server shows a changed lesson by itself. A change of code builds both again and restarts it.
+
+use std::fs;
+use std::net::TcpListener;
+use std::process::{Child, Stdio};
+use std::thread;
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail};
+
+use crate::command::{cargo, command, program, run};
+use crate::page::{self, CODE, HOOK, Profile};
+
+/// How often the code is checked for changes.
+const LOOK: Duration = Duration::from_millis(500);
+
+/// What `serve` was asked for.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct ServeOptions {
+    profile: Profile,
+    port: u16,
+}
+
+impl ServeOptions {
+    /// Reads `--release` and `--port N`.
+    ///
+    /// # Errors
+    /// Anything else.
+    pub(crate) fn parse(options: &[&str]) -> Result<ServeOptions> {
+        let mut parsed = ServeOptions { profile: Profile::Serve, port: 8080 };
+        let mut rest = options;
+        while let [first, after @ ..] = rest {
+            rest = after;
+            match (*first, rest) {
+                ("--release", _) => parsed.profile = Profile::Release,
+                ("--port", [port, after @ ..]) => {
+                    let what = || format!("--port: `{port}` is not a port, 1 to 65535");
+                    parsed.port = port.parse().ok().filter(|&port| port != 0).with_context(what)?;
+                    rest = after;
+                }
+                ("--port", []) => bail!("--port: which one?"),
+                (unknown, _) => bail!("serve knows --release and --port N, not `{unknown}`"),
+            }
+        }
+        Ok(parsed)
+    }
+}
+
+/// Serves the page, and rebuilds it on every change, until interrupted.
+///
+/// # Errors
+/// The port is taken, a tool is missing, or the first build fails.
+pub(crate) fn serve(options: &ServeOptions) -> Result<()> {
+    let address = format!("127.0.0.1:{}", options.port);
+    drop(TcpListener::bind(&address).with_context(|| {
+        format!("{address} is taken; choose another port with `cargo xtask serve --port 8081`")
+    })?);
+    println!("The page will be at http://{address}/ once it is built (Ctrl-C ends).");
+    let mut built_from = page::state(&CODE);
+    build(options.profile)?;
+    let mut server = start(options.port)?;
+    loop {
+        thread::sleep(LOOK);
+        if let Some(status) = server.try_wait()? {
+            bail!("the server has ended ({status})");
+        }
+        let state = page::state(&CODE);
+        if state == built_from {
+            continue;
+        }
+        built_from = state;
+        if let Err(error) = build(options.profile) {
+            println!("error: {error:#}\nThe old page stays until you save a correction.");
+            continue;
+        }
+        server.kill()?;
+        server.wait()?;
+        server = start(options.port)?;
+    }
+}
+
+fn build(profile: Profile) -> Result<()> {
+    let mut trunk = page::trunk(profile, Profile::Serve)?;
+    println!("\n── compiling the server, which writes the lessons' pages (1 of 2)");
+    let programs = "-p lab --bin lab -p xtask --bin pages";
+    let features = "--no-default-features --features lab/preview,xtask/pages";
+    run(&mut cargo(&format!("build --profile serve {programs} {features}")))?;
+    println!("\n── compiling the page (2 of 2)");
+    run(trunk.env(HOOK, program("serve", "pages")).env("RAFT_LAB_SERVE", "yes"))
+}
+
+fn start(port: u16) -> Result<Child> {
+    // Windows can't replace a program while it runs.
+    let copy = program("raft-lab/serve", "lab");
+    let _ = fs::remove_file(&copy);
+    fs::copy(program("serve", "lab"), &copy)?;
+    let mut server = command(copy);
+    server.args(["site", "serve", "lessons", "--attached", "--port", &port.to_string()]);
+    // However this program ends, the pipe closes, and the server ends too.
+    server.arg("--page").arg(Profile::Serve.shell()).stdin(Stdio::piped());
+    println!();
+    server.spawn().context("cannot start the server")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Options may come in any order; a wrong one says what is known.
+    #[test]
+    fn options_are_read() {
+        let parsed = ServeOptions::parse(&["--port", "9000", "--release"]).unwrap();
+        assert_eq!(parsed, ServeOptions { profile: Profile::Release, port: 9000 });
+        for wrong in [&["--port"][..], &["--port", "x"], &["--port", "0"], &["--open"]] {
+            assert!(ServeOptions::parse(wrong).is_err(), "{wrong:?}");
+        }
+    }
+}
