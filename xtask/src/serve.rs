@@ -85,7 +85,7 @@ fn build(profile: Profile) -> Result<()> {
     let mut trunk = page::trunk(profile, Profile::Serve)?;
     println!("\n── compiling the server, which writes the lessons' pages (1 of 2)");
     let programs = "-p lab --bin lab -p xtask --bin pages";
-    let features = "--no-default-features --features lab/preview,xtask/pages";
+    let features = "--no-default-features --features preview,pages";
     run(&mut cargo(&format!("build --profile serve {programs} {features}")))?;
     println!("\n── compiling the page (2 of 2)");
     run(trunk.env(HOOK, program("serve", "pages")).env("RAFT_LAB_SERVE", "yes"))
