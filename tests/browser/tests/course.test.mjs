@@ -37,8 +37,12 @@ test("a built course has its own title, logo, colour, order and storage", async 
 
 test("the preview shows each change and each mistake by itself", async ({ lab, author }) => {
   const server = spawn(command, ["site", "serve", "course", "--port", "0", ...PAGE], { cwd: author.folder });
+  const stalled = [];
   try {
     const [address] = /http:\S+/.exec(await once(server.stdout, "data"));
+    // A download that nobody reads holds nothing up.
+    const program = /[\w-]+\.wasm/.exec(await (await fetch(address)).text())[0];
+    for (let more = 0; more < 8; more += 1) stalled.push(await fetch(address + program));
     // While the course has errors, the server has none of its files.
     await lab.visit(`${address}elections.html`, { expected: /404|MIME type|fetch|import/i }, async (page) => {
       await alive(page);
@@ -52,6 +56,7 @@ test("the preview shows each change and each mistake by itself", async ({ lab, a
       await edit("down = 1", "down = 2", /en\.md:\d+: .*assertion failed/);
     });
   } finally {
+    await Promise.all(stalled.map(({ body }) => body.cancel()));
     server.kill();
   }
   assert.equal((await author.runs("site build course", ...PAGE)).status, 1, "a false claim is not published");

@@ -47,8 +47,7 @@ pub(super) fn serve(
     let mut looked = Instant::now();
     loop {
         if let Some(request) = server.recv_timeout(LOOK)? {
-            // A browser that has gone away is no error.
-            let _ = answer(request, &preview, &claims);
+            answer(request, &preview, &claims);
         }
         if looked.elapsed() >= LOOK {
             if state(folder) != preview.version {
@@ -82,7 +81,7 @@ fn tell(preview: &Preview<'_>, said: &mut impl Write) -> io::Result<()> {
     said.flush()
 }
 
-fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) -> io::Result<()> {
+fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) {
     let path = request.url().split(['?', '#']).next().unwrap_or_default();
     let name = match path.trim_start_matches('/') {
         "" => "index.html",
@@ -101,10 +100,17 @@ fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) -> io::Resul
             Err(_) => (404, b"There is no such page.".to_vec()),
         },
     };
+    let kind = media_type(name);
+    // A browser may stop reading a large file, which must not hold up the others. One that has gone
+    // away is no error.
+    std::thread::spawn(move || send(request, status, kind, &data));
+}
+
+fn send(request: Request, status: u16, kind: &str, data: &[u8]) -> io::Result<()> {
     // tiny_http can leave a new connection waiting until another one closes, so each answer closes
     // its own. Its `Response` would drop that header.
-    let (length, kind) = (data.len(), media_type(name));
-    let body = if *request.method() == Method::Head { &[] } else { &data[..] };
+    let length = data.len();
+    let body = if *request.method() == Method::Head { &[] } else { data };
     let mut answer = request.into_writer();
     write!(
         answer,
