@@ -17,8 +17,8 @@ const POLL_MS = 15;
 // Runs in every frame of a page, before its scripts.
 function install(frameMs) {
   const LOOK_MS = 0.05;
-  const real = { setTimeout, clearTimeout, requestAnimationFrame };
-  const [frames, timers, epoch] = [new Map(), new Map(), Date.now()];
+  const real = { setTimeout, requestAnimationFrame };
+  const [frames, timers, tasks, epoch] = [new Map(), new Map(), new Set(), Date.now()];
   // Above the numbers of real timers.
   let lastId = 1e9;
   let [now, shown] = [0, 0];
@@ -28,13 +28,15 @@ function install(frameMs) {
   globalThis.requestAnimationFrame = (callback) => (frames.set(++lastId, callback), lastId);
   globalThis.cancelAnimationFrame = (id) => void frames.delete(id);
   const start = (timer) => (timers.set(++lastId, timer), lastId);
-  // A timer without a delay only starts a new task.
-  globalThis.setTimeout = (callback, delay = 0, ...given) =>
-    delay > 0 || clock.holdsTasks
-      ? start({ at: now + delay, run: () => callback(...given) })
-      : real.setTimeout.call(globalThis, callback, 0, ...given);
+  globalThis.setTimeout = (callback, delay = 0, ...given) => {
+    if (delay > 0 || clock.holdsTasks) return start({ at: now + delay, run: () => callback(...given) });
+    // A timer without a delay only starts a new task.
+    const id = real.setTimeout.call(globalThis, () => tasks.delete(id) && callback(...given));
+    tasks.add(id);
+    return id;
+  };
   globalThis.setInterval = (run, every) => start({ at: now + every, every, run });
-  globalThis.clearTimeout = globalThis.clearInterval = (id) => void (timers.delete(id) || real.clearTimeout.call(globalThis, id));
+  globalThis.clearTimeout = globalThis.clearInterval = (id) => void (timers.delete(id) || tasks.delete(id));
 
   const nextTask = () =>
     new Promise((resolve) => {
@@ -59,6 +61,7 @@ function install(frameMs) {
     async pass(count) {
       let ran = 0;
       for (let frame = 0; frame < count; frame += 1) {
+        while (tasks.size > 0) await new Promise((resolve) => real.setTimeout.call(globalThis, resolve));
         now += frameMs;
         for (const [id, timer] of [...timers]) {
           if (timer.at > now || !timers.has(id)) continue;

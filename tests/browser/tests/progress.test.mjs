@@ -8,7 +8,7 @@ import { painted, passes, until } from "../support/clock.mjs";
 import { tabTo } from "../support/hands.mjs";
 import { alive, faults, stored } from "../support/harness.mjs";
 import { Learner } from "../support/learner.mjs";
-import { describe, matrixUnless, test } from "../support/test.mjs";
+import { describe, MATRIX, test } from "../support/test.mjs";
 
 const PAGE = "elections.html";
 const KEY = stored("progress");
@@ -307,10 +307,11 @@ describe("a reset", () => {
   });
 });
 
+// The host takes real time to send these pages, so they belong to a slow stage.
 describe("nothing moves while a page loads", () => {
   for (const name of ["index.html", PAGE, "sandbox.html", "embed.html", "glossary.html"]) {
     for (const viewport of [{ width: 1280, height: 900 }, { width: 360, height: 740 }]) {
-      test(`${name}, ${viewport.width} wide`, matrixUnless(name === PAGE && viewport.width === 360), async ({ lab }) => {
+      test(`${name}, ${viewport.width} wide`, MATRIX, async ({ lab }) => {
         const before = async (page) => {
           // An answer in view would unfold its explanation.
           await withKept({ ...SOME, lessons: { elections: { goals: ["crash"], answers: {} } } })(page);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 
 import { come, picture, unfold, widget } from "../support/charts.mjs";
-import { eventually, FRAME_MS, passes, until } from "../support/clock.mjs";
+import { eventually, FRAME_MS, painted, passes, until } from "../support/clock.mjs";
 import { tabTo } from "../support/hands.mjs";
 import { accessibilityFaults, alive, faults } from "../support/harness.mjs";
 import { Learner } from "../support/learner.mjs";
@@ -79,21 +79,30 @@ describe("widgets", () => {
     });
 
     for (const colorScheme of ["light", "dark"]) {
-      test(`${name}: passes axe, ${colorScheme}, and loads without moving the text`, matrixUnless(colorScheme === "light" && ["service-generator", "chart-terms"].includes(name)), ({ lab }) =>
-        lab.visit(file, { colorScheme, reducedMotion: "reduce" }, async (page) => {
+      test(`${name}: passes axe, ${colorScheme}, and loads without moving the text`, matrixUnless(colorScheme === "light" && ["service-generator", "chart-terms"].includes(name)), ({ lab }) => {
+        let letLoad;
+        const gate = new Promise((resolve) => (letLoad = resolve));
+        const before = (page) => page.route("**/widgets-*.wasm", (route) => gate.then(() => route.continue()));
+        return lab.visit(file, { colorScheme, reducedMotion: "reduce", before }, async (page) => {
+          await Learner.at(page);
+          await unfold(widget(page, name));
+          await widget(page, name).scrollIntoViewIfNeeded();
+          await page.evaluate(() => document.fonts.ready.then(() => {}));
+          await painted(page);
           await page.evaluate(() => {
             globalThis.jumps = 0;
-            new PerformanceObserver((list) => {
-              for (const entry of list.getEntries()) globalThis.jumps += entry.hadRecentInput ? 0 : entry.value;
-            }).observe({ type: "layout-shift", buffered: true });
+            new PerformanceObserver((list) => list.getEntries().forEach(({ value }) => (globalThis.jumps += value))).observe({ type: "layout-shift" });
           });
-          await Learner.at(page);
+          letLoad();
           const found = await come(page, name);
+          await painted(page);
+          const jumps = await page.evaluate(() => globalThis.jumps);
+          assert.ok(jumps < 0.02, `the text moved by ${jumps}`);
           for (const summary of await found.locator("summary").all()) await summary.click();
           assert.deepEqual(await accessibilityFaults(page), []);
-          assert.ok((await page.evaluate(() => globalThis.jumps)) < 0.02, "no jump");
           assert.ok(await found.evaluate((element) => element.scrollWidth <= element.clientWidth), "nothing sticks out");
-        }));
+        });
+      });
     }
   }
 
