@@ -6,10 +6,9 @@
 // xtask/src/bench/report.rs. The script uses the page as a person does, through roles and names. The cost of a frame
 // comes from the browser's trace, not from a clock inside the page.
 
-import { readdir } from "node:fs/promises";
-
-import { dist, holdProgram, Lab, TEXTS } from "../tests/browser/support/harness.mjs";
+import { holdProgram, Lab } from "../tests/browser/support/harness.mjs";
 import { Learner } from "../tests/browser/support/learner.mjs";
+import { lessons as course } from "../tests/browser/support/lessons.mjs";
 import { stalls } from "./stalls.mjs";
 
 const say = (name, value) => console.log(`${name}\t${value}`);
@@ -182,7 +181,8 @@ async function firstLoad(lab, name, { network, slowdown }) {
 }
 
 async function load(lab) {
-  const lessons = (await readdir(dist)).filter((name) => name.endsWith(".html") && !["index.html", "sandbox.html", "embed.html", ...TEXTS].includes(name));
+  // In a game, time stands still.
+  const lessons = course.filter(({ scored }) => !scored).map(({ name }) => name);
   // The first load compresses the files for all others.
   await firstLoad(lab, lessons[0], CABLE);
   const loads = [];

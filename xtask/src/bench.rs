@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{cargo, command, root, watch};
+use crate::command::{cargo, command, root, run, watch};
 use crate::results::{self, Section};
 use crate::{browser, page};
 use figures::{Figures, Place};
@@ -112,7 +112,7 @@ pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
         let mut programs = if words.is_empty() { Vec::new() } else { programs(&words)? };
         if page {
             println!("building the page");
-            page::release()?;
+            page::release_if_changed(run)?;
             programs.push((Place::Browser, in_browser(&PAGE)?));
         }
         for round in 1..=options.rounds {
