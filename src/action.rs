@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab::explain::view::FeedItem;
+use lab_core::explain::view::FeedItem;
 use yew::prelude::*;
 
 use crate::panels::{PanelOptions, Tab};
@@ -23,7 +23,7 @@ pub(crate) enum Action {
     Complete(String, Callback<Vec<String>>),
     /// Start or pause time.
     Play(bool),
-    /// Set the speed: an index into [`lab::clock::SPEEDS`].
+    /// Set the speed: an index into [`lab_core::clock::SPEEDS`].
     SetSpeed(usize),
     /// Go one event forward.
     StepForward,

@@ -7,7 +7,7 @@ mod view;
 mod work;
 
 use js_sys::Function;
-use lab::clock::STORY;
+use lab_core::clock::STORY;
 use yew::prelude::*;
 
 use self::autosave::Autosave;

@@ -9,8 +9,8 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 
 use js_sys::Function;
-use lab::explain::view::{Condition, Seat, StageView};
-use lab::series::Series;
+use lab_core::explain::view::{Condition, Seat, StageView};
+use lab_core::series::Series;
 use yew::Callback;
 
 use crate::platform::bridge;

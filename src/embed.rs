@@ -2,9 +2,9 @@
 //!
 //! `static/embed.js` parses the address; `docs/embedding.md` describes the options.
 
-use lab::lesson::{GoalData, GoalKind};
-use lab::link::{LinkError, Shared};
-use lab::session::{Opening, Session};
+use lab_core::lesson::{GoalData, GoalKind};
+use lab_core::link::{LinkError, Shared};
+use lab_core::session::{Opening, Session};
 use yew::prelude::*;
 
 use crate::frame_text::{Beat, read_story};

@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
-use lab::explain::view::FeedItem;
+use lab_core::explain::view::FeedItem;
 use sim::Chunks;
 
 /// All events of the feed, oldest first. Clones and comparisons are quick, however long it is.

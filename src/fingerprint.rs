@@ -6,5 +6,6 @@ use wasm_bindgen::prelude::wasm_bindgen;
 #[allow(unreachable_pub, reason = "called from JavaScript")]
 #[wasm_bindgen(js_name = traceHash)]
 pub fn trace_hash(seed: u64) -> String {
-    lab::fingerprint::fingerprint(seed).map_or_else(|error| error, |hash| format!("{hash:016x}"))
+    lab_core::fingerprint::fingerprint(seed)
+        .map_or_else(|error| error, |hash| format!("{hash:016x}"))
 }

@@ -5,9 +5,9 @@
 use std::rc::Rc;
 use std::sync::mpsc;
 
-use lab::explain::view::StageView;
-use lab::lesson::LessonData;
-use lab::session::{Opening, Session};
+use lab_core::explain::view::StageView;
+use lab_core::lesson::LessonData;
+use lab_core::session::{Opening, Session};
 use yew::platform::Runtime;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Sentences in an embedded lab: a story with a button *Next*, or a task with a tick.
 
-use lab::explain::view::GoalView;
-use lab::lesson::{Inline, inline};
+use lab_core::explain::view::GoalView;
+use lab_core::lesson::{Inline, inline};
 use yew::prelude::*;
 
 use crate::icon::{self, icon};

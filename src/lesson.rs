@@ -2,8 +2,8 @@
 //!
 //! `static/book.js` turns it into marks, counts and saved progress.
 
-use lab::explain::view::GoalView;
-use lab::lesson::{Inline, inline};
+use lab_core::explain::view::GoalView;
+use lab_core::lesson::{Inline, inline};
 use web_sys::Element;
 use yew::prelude::*;
 

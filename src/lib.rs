@@ -1,6 +1,6 @@
-//! The page: Yew components around one [`lab::session::Session`].
+//! The page: Yew components around one [`lab_core::session::Session`].
 //!
-//! The components draw the structs of [`lab::explain::view`] and send back [`action::Action`]s; they know
+//! The components draw the structs of [`lab_core::explain::view`] and send back [`action::Action`]s; they know
 //! nothing about Raft. [`app::App`] owns the session and is the only one that changes it. All
 //! browser APIs are called in [`platform`].
 //!

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lab::lesson::{GoalData, GoalKind, LessonData, LessonLink, Release};
-use lab::link::{LinkError, Shared};
-use lab::session::{Opening, Session, Setup};
+use lab_core::lesson::{GoalData, GoalKind, LessonData, LessonLink, Release};
+use lab_core::link::{LinkError, Shared};
+use lab_core::session::{Opening, Session, Setup};
 use script::ScriptError;
 
 use crate::app::autosave::Playback;
@@ -162,7 +162,7 @@ impl Scene {
 /// The session in the address's link, or the reason why it cannot be opened.
 fn linked_session() -> Option<Result<Shared, LinkError>> {
     let (fragment, text) = share::linked()?;
-    let text = lab::link::check(&fragment).and_then(|()| text.ok_or(LinkError::Damaged));
+    let text = lab_core::link::check(&fragment).and_then(|()| text.ok_or(LinkError::Damaged));
     Some(text.and_then(Shared::parse))
 }
 

@@ -7,10 +7,10 @@ mod playback;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::clock::{Clock, Driver, EVENTS_PER_CHECK};
-use lab::explain::view::{FeedItem, GoalView, StageView};
-use lab::link::{LinkError, Shared};
-use lab::session::{Issued, Progress, Session};
+use lab_core::clock::{Clock, Driver, EVENTS_PER_CHECK};
+use lab_core::explain::view::{FeedItem, GoalView, StageView};
+use lab_core::link::{LinkError, Shared};
+use lab_core::session::{Issued, Progress, Session};
 use script::Paste;
 
 use self::playback::Played;
@@ -596,7 +596,7 @@ fn replace_if_changed<'a, T: Clone + PartialEq + 'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lab::session::Opening;
+    use lab_core::session::Opening;
 
     #[test]
     fn does_not_skip_ahead_in_an_idle_cluster() {

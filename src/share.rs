@@ -1,6 +1,6 @@
 //! Sharing by links and files: the buttons in the page's header, and notices about the outcome.
 
-use lab::link::{LinkError, TITLE_CHARS_MAX};
+use lab_core::link::{LinkError, TITLE_CHARS_MAX};
 use yew::prelude::*;
 
 use crate::icon::{self, icon};

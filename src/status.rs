@@ -1,7 +1,7 @@
 //! The state of the cluster in words, and warnings above the stage.
 
-use lab::explain::rules;
-use lab::explain::view::{Level, StageView};
+use lab_core::explain::rules;
+use lab_core::explain::view::{Level, StageView};
 use yew::prelude::*;
 
 use crate::action::Action;

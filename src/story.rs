@@ -1,7 +1,7 @@
 //! The story on the home page: what just happened in one sentence, and one button that makes the
 //! next thing happen.
 
-use lab::explain::view::{Condition, NodeView, Role, StageView};
+use lab_core::explain::view::{Condition, NodeView, Role, StageView};
 use yew::prelude::*;
 
 use crate::action::Action;
@@ -202,7 +202,7 @@ fn end(on_action: &Callback<Action>) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use lab::session::{Progress, Session};
+    use lab_core::session::{Progress, Session};
 
     use super::*;
     use crate::page::Scene;

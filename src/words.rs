@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lab::explain::view::{Condition, Knows, Level, Role, Seat};
+use lab_core::explain::view::{Condition, Knows, Level, Role, Seat};
 use yew::AttrValue;
 use yew::html::IntoPropValue;
 

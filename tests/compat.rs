@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cli::homework::{VerifyOptions, verify};
-use cli::link::unpack;
-use cli::output::Overwrite;
-use lab::link::{Shared, check_replay};
-use lab::session::{Opening, Progress};
+use lab::homework::{VerifyOptions, verify};
+use lab::link::unpack;
+use lab::output::Overwrite;
+use lab_core::link::{Shared, check_replay};
+use lab_core::session::{Opening, Progress};
 use lessons::Parcel;
 
 fn samples(release: &str) -> BTreeMap<String, String> {

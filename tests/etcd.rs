@@ -12,8 +12,8 @@ mod normalise;
 
 use std::path::{Path, PathBuf};
 
-use cli::output::Overwrite;
-use cli::run::{Remarks, RunOptions, run};
+use lab::output::Overwrite;
+use lab::run::{Remarks, RunOptions, run};
 use sim::member::Release;
 
 use normalise::normalise;

@@ -1,8 +1,8 @@
 //! Links and files carry a session exactly, and whatever else they carry does no harm.
 
-use cli::link::{pack, unpack};
-use lab::link::{LinkError, PREFIX, Shared};
-use lab::session::{Opening, Progress, Session};
+use lab::link::{pack, unpack};
+use lab_core::link::{LinkError, PREFIX, Shared};
+use lab_core::session::{Opening, Progress, Session};
 use testkit::Random;
 
 const LINES: [&str; 30] = [

@@ -11,9 +11,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use cli::output::Overwrite;
-use cli::run::{Remarks, RunOptions, run};
-use lab::session::{Given, Opening, Progress, Session};
+use lab::output::Overwrite;
+use lab::run::{Remarks, RunOptions, run};
+use lab_core::session::{Given, Opening, Progress, Session};
 use script::parse_script;
 use sim::member::raft_core::Rule;
 

@@ -1,6 +1,6 @@
 //! Sessions go back and forth in time, are undone, saved and restored, and are always the same.
 
-use lab::session::{Issued, Opening, Progress, Session};
+use lab_core::session::{Issued, Opening, Progress, Session};
 
 /// A session with faults and writes in it, ten simulated seconds long.
 fn busy_session(seed: u64) -> Session {

@@ -6,8 +6,8 @@
 
 use std::path::{Path, PathBuf};
 
-use cli::output::Overwrite;
-use cli::run::{Remarks, RunOptions, run};
+use lab::output::Overwrite;
+use lab::run::{Remarks, RunOptions, run};
 use sim::member::Release;
 
 fn scripts() -> Vec<PathBuf> {

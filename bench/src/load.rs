@@ -1,6 +1,6 @@
 //! What clients and faults do while it is measured.
 
-use lab::session::{Opening, Progress, Session};
+use lab_core::session::{Opening, Progress, Session};
 use sim::member::kv_core::PutRequest;
 use sim::member::raft_core::NodeId;
 use sim::member::{Micros, Request};

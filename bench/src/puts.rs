@@ -1,7 +1,7 @@
 //! What a line costs at the beginning and at the end of a long session of plain puts: neither time
 //! nor memory may grow with the length of the session.
 
-use lab::session::{Progress, Session};
+use lab_core::session::{Progress, Session};
 
 use crate::Host;
 use crate::load;

@@ -1,7 +1,7 @@
 //! How many events a second the simulator makes, with trace and all checkers, and a session on top
 //! of it: `Session::advance` is what the page calls in each frame.
 
-use lab::session::Progress;
+use lab_core::session::Progress;
 use sim::member::Micros;
 
 use crate::Host;

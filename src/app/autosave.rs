@@ -3,7 +3,7 @@
 //! Only a session that the reader has changed is saved, and only if it differs from what was read
 //! or last written. So an idle tab never overwrites the work done in another.
 
-use lab::clock;
+use lab_core::clock;
 
 use crate::platform::share;
 use crate::platform::storage::{self, SaveReason};

@@ -1,6 +1,6 @@
 //! Goals with clusters of their own: each opens in place of the session, by a link `#case=ID`.
 
-use lab::session::Session;
+use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;

@@ -1,8 +1,8 @@
 //! Links, files and the options of an embedded lab.
 
-use lab::clock;
-use lab::link::{LinkError, Shared};
-use lab::session::Session;
+use lab_core::clock;
+use lab_core::link::{LinkError, Shared};
+use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;

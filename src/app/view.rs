@@ -1,6 +1,6 @@
 //! Rendering of the root component.
 
-use lab::explain::roster::Roster;
+use lab_core::explain::roster::Roster;
 use yew::prelude::*;
 
 use super::own_cluster::{cover, is_covered};

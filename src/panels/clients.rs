@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::view::{RequestView, WriterView};
+use lab_core::explain::view::{RequestView, WriterView};
 use yew::prelude::*;
 
 use super::PanelOptions;

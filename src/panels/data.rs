@@ -3,12 +3,12 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::explain::dials::SettingsView;
-use lab::explain::inspect::NodeDetail;
-use lab::explain::view::{
+use lab_core::explain::dials::SettingsView;
+use lab_core::explain::inspect::NodeDetail;
+use lab_core::explain::view::{
     CauseView, FeedItem, LogsView, RequestView, StageView, StoreView, TerminalEntry, WriterView,
 };
-use lab::session::Session;
+use lab_core::session::Session;
 
 use super::Tab;
 use crate::feed::Feed;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::dials::{DialView, SettingsView};
+use lab_core::explain::dials::{DialView, SettingsView};
 use yew::prelude::*;
 
 use crate::action::Action;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab::explain::view::{FeedItem, Mark};
+use lab_core::explain::view::{FeedItem, Mark};
 
 use crate::feed::Feed;
 
@@ -87,7 +87,7 @@ fn nearest<'a>(
 
 #[cfg(test)]
 mod tests {
-    use lab::explain::view::Level;
+    use lab_core::explain::view::Level;
 
     use super::*;
 

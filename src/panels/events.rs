@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use lab::explain::view::{CauseView, FeedItem};
+use lab_core::explain::view::{CauseView, FeedItem};
 use yew::prelude::*;
 
 use super::Explanation;

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::explain::roster::Roster;
-use lab::explain::view::{Condition, Seat, StageView, TerminalEntry};
+use lab_core::explain::roster::Roster;
+use lab_core::explain::view::{Condition, Seat, StageView, TerminalEntry};
 use yew::prelude::*;
 
 use crate::action::Action;

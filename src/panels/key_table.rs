@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab::explain::view::{Condition, KeyRow, NodeView};
+use lab_core::explain::view::{Condition, KeyRow, NodeView};
 
 /// One key on all nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]

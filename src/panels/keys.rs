@@ -3,8 +3,10 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::explain::documents::{document, folder_and_name};
-use lab::explain::view::{Condition, KeyRow, NodeView, Seat, StageView, StoreView, TerminalEntry};
+use lab_core::explain::documents::{document, folder_and_name};
+use lab_core::explain::view::{
+    Condition, KeyRow, NodeView, Seat, StageView, StoreView, TerminalEntry,
+};
 use yew::prelude::*;
 
 use super::PanelOptions;

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::view::{LogEntryView, LogRowView, LogsView, ProgressView};
+use lab_core::explain::view::{LogEntryView, LogRowView, LogsView, ProgressView};
 use yew::prelude::*;
 
 use super::PanelOptions;

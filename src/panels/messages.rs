@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::view::{FlightView, NodeView, StageView};
+use lab_core::explain::view::{FlightView, NodeView, StageView};
 use yew::prelude::*;
 
 use super::table::{table, text_cells};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::inspect::{Fact, Group, NodeDetail, Table};
+use lab_core::explain::inspect::{Fact, Group, NodeDetail, Table};
 use yew::prelude::*;
 
 use super::PanelOptions;

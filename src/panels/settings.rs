@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use lab::explain::advice::Advice;
-use lab::explain::dials::{ChoiceView, DialView, SettingsView, SwitchView};
-use lab::explain::view::Level;
+use lab_core::explain::advice::Advice;
+use lab_core::explain::dials::{ChoiceView, DialView, SettingsView, SwitchView};
+use lab_core::explain::view::Level;
 use yew::prelude::*;
 
 use super::dial::Dial;

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::explain::view::{Piece, PieceKind, TerminalEntry};
+use lab_core::explain::view::{Piece, PieceKind, TerminalEntry};
 use yew::prelude::*;
 
 use super::prompt::Prompt;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab::explain::view::TerminalEntry;
+use lab_core::explain::view::TerminalEntry;
 
 /// The text at the prompt and the state of the keys that change it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

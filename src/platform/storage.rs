@@ -2,7 +2,7 @@
 //!
 //! If storage is forbidden or full, nothing is saved and the lab works without it.
 
-use lab::session::Proof;
+use lab_core::session::Proof;
 
 use super::boot::call;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lab::clock::STORY;
-use lab::explain::view::{FeedItem, Mark};
+use lab_core::clock::STORY;
+use lab_core::explain::view::{FeedItem, Mark};
 
 use super::{Redraw, SessionController};
 use crate::example::Example;

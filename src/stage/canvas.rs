@@ -5,7 +5,7 @@
 
 use std::f64::consts::{PI, TAU};
 
-use lab::explain::view::{FlightKind, FlightView, Role, StageView};
+use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
 use web_sys::CanvasRenderingContext2d;
 use yew::NodeRef;
 

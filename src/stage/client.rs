@@ -1,6 +1,6 @@
 //! The card of a client at the edge of the stage: its last request and what it knows about it.
 
-use lab::explain::view::ClientView;
+use lab_core::explain::view::ClientView;
 use yew::prelude::*;
 
 use super::geometry::{Layout, Point, Size};

@@ -1,6 +1,6 @@
 //! A line drawn across the stage: it cuts every link that it crosses.
 
-use lab::explain::view::{Condition, StageView};
+use lab_core::explain::view::{Condition, StageView};
 
 use super::geometry::{Layout, Point};
 use crate::words;
@@ -71,7 +71,7 @@ fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use lab::session::{Opening, Session};
+    use lab_core::session::{Opening, Session};
 
     use super::super::geometry::Size;
     use super::*;

@@ -1,6 +1,6 @@
 //! Positions of messages in flight.
 
-use lab::explain::view::FlightView;
+use lab_core::explain::view::FlightView;
 
 use super::geometry::{Layout, Point, share};
 
@@ -66,7 +66,7 @@ pub(crate) fn under(
 
 #[cfg(test)]
 mod tests {
-    use lab::explain::view::FlightKind;
+    use lab_core::explain::view::FlightKind;
 
     use super::super::geometry::Size;
     use super::*;

@@ -5,7 +5,7 @@
 use std::f64::consts::FRAC_1_SQRT_2;
 use std::fmt;
 
-use lab::explain::view::StageView;
+use lab_core::explain::view::StageView;
 
 use crate::words::px;
 

@@ -1,6 +1,6 @@
 //! The two directions between a pair of nodes.
 
-use lab::explain::view::LinkView;
+use lab_core::explain::view::LinkView;
 use yew::prelude::*;
 
 use super::StageAction;

@@ -1,6 +1,8 @@
 //! Contents of the menus: labels for the reader and lines for the session.
 
-use lab::explain::view::{Condition, Disk, FlightView, LinkView, NodeView, Role, Seat, StageView};
+use lab_core::explain::view::{
+    Condition, Disk, FlightView, LinkView, NodeView, Role, Seat, StageView,
+};
 
 use crate::words;
 

@@ -20,7 +20,7 @@ pub(crate) mod still;
 
 use std::rc::Rc;
 
-use lab::explain::view::StageView;
+use lab_core::explain::view::StageView;
 use yew::prelude::*;
 
 use self::geometry::Layout;

@@ -1,6 +1,6 @@
 //! A node: its disc with role, term and votes, and the end of its log.
 
-use lab::explain::view::{Condition, Disk, LogCell, NodeView, Role, Seat, VotesView};
+use lab_core::explain::view::{Condition, Disk, LogCell, NodeView, Role, Seat, VotesView};
 use yew::prelude::*;
 
 use super::StageAction;

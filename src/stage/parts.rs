@@ -1,6 +1,6 @@
 //! The parts of a node's picture, explained to readers who point at them.
 
-use lab::explain::view::{Condition, NodeView, Role, StageView};
+use lab_core::explain::view::{Condition, NodeView, Role, StageView};
 
 use super::geometry::{Layout, Point};
 use super::node::{log_area, term_area};
@@ -61,7 +61,7 @@ pub(super) fn explain(node: &NodeView, part: Part) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lab::session::{Opening, Session};
+    use lab_core::session::{Opening, Session};
 
     use super::super::geometry::Size;
     use super::*;

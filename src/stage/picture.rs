@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::view::{ClientView, Condition, LinkView, StageView};
+use lab_core::explain::view::{ClientView, Condition, LinkView, StageView};
 use yew::prelude::*;
 
 use super::StageAction;

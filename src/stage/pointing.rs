@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use lab::explain::view::StageView;
+use lab_core::explain::view::StageView;
 use yew::prelude::*;
 
 use super::StageAction;

@@ -3,7 +3,7 @@
 
 use std::f64::consts::TAU;
 
-use lab::explain::view::{FlightKind, FlightView, StageView};
+use lab_core::explain::view::{FlightKind, FlightView, StageView};
 use yew::prelude::*;
 
 use super::canvas::message_unit;

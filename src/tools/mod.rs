@@ -2,7 +2,7 @@
 
 mod partition;
 
-use lab::explain::roster::Roster;
+use lab_core::explain::roster::Roster;
 use yew::prelude::*;
 
 use self::partition::Partition;

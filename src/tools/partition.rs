@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use lab::explain::roster::{Outlook, Preset, Roster, partition_line};
+use lab_core::explain::roster::{Outlook, Preset, Roster, partition_line};
 use yew::prelude::*;
 
 use crate::action::Action;

@@ -1,6 +1,6 @@
 //! Contents of the timeline, in per cent of its length: bands for terms, marks for events.
 
-use lab::explain::view::{FeedItem, Mark};
+use lab_core::explain::view::{FeedItem, Mark};
 
 use crate::feed::Feed;
 use crate::words;
@@ -129,7 +129,7 @@ pub(crate) fn near(feed: &Feed, seq: u64, end: u64) -> (Option<u64>, Option<&Fee
 mod tests {
     use std::sync::Arc;
 
-    use lab::explain::view::Level;
+    use lab_core::explain::view::Level;
 
     use super::*;
 

@@ -4,8 +4,8 @@ mod chart;
 mod replay;
 mod timeline;
 
-use lab::clock::{self, SPEEDS, STORY, Speed};
-use lab::session::OtherFuture;
+use lab_core::clock::{self, SPEEDS, STORY, Speed};
+use lab_core::session::OtherFuture;
 use yew::prelude::*;
 
 use self::replay::Replay;

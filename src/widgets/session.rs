@@ -1,6 +1,6 @@
 //! Charts of the session beside the prose: how long writes took, who led when, what writes came to.
 
-use lab::series::{Ended, Interval, Reign, Series};
+use lab_core::series::{Ended, Interval, Reign, Series};
 
 use crate::chart::{BAD, Chart, Drawing, GOOD, Mark, TERMS, Tick, WARN, count_ticks, time_ticks};
 use crate::dom::{El, el};
@@ -95,7 +95,7 @@ fn latencies(series: &Series) -> Drawing {
         return Drawing { across: (0.0, across), ticks_across, ..Drawing::empty(NO_LATENCY) };
     }
     let (up, ticks_up) = time_ticks(longest, 4);
-    let mark = |write: &lab::series::Write| {
+    let mark = |write: &lab_core::series::Write| {
         let at = (write.asked_at as f64, write.took as f64);
         match write.ended {
             Ended::Acknowledged => Mark::Disc(at, GOOD),

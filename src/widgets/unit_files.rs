@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lab::lesson::{Inline, inline};
+use lab_core::lesson::{Inline, inline};
 use widgets::deploy::{
     Compaction, MISTAKES, Machine, Mistake, Plan, Severity, State, Tls, Unit, explain, versions,
 };

@@ -1,21 +1,19 @@
-//! The application without a screen: sessions with time travel, and what the page draws of them.
+//! What runs on the command line: everything that the program `lab` does.
 //!
-//! [`session`] holds a cluster with all lines that were given to it. [`explain`] describes a
-//! cluster and its events in plain structs and sentences. [`link`] (a session as text), [`series`]
-//! (numbers for charts) and [`fingerprint`] (a hash of a run) are built on both, and so is
-//! [`clock`], which paces a session for a reader.
+//! It knows files, processes and real time, and everything below it. It knows no page.
 //!
-//! It refuses to know screens and browsers, files, processes and real time. Of a lesson it knows
-//! only the data in [`lesson`].
-//!
-//! Start reading at [`session`]: a line goes in through `Session::apply`, and everything else
-//! follows from that.
+//! A reader starts at [`run`]: a script goes in, its transcript comes out. [`engine`] runs the same
+//! script on a real etcd cluster, [`repl`] asks for its lines one by one, and [`fuzz`] draws them. [`link`]
+//! packs a session into an address, [`site`] publishes a course, and [`homework`] marks a class.
+//! [`output`] keeps them from replacing people's files.
 
-pub mod clock;
-pub mod explain;
-pub mod few;
-pub mod fingerprint;
-pub mod lesson;
+pub mod course;
+pub mod engine;
+pub mod fuzz;
+pub mod homework;
 pub mod link;
-pub mod series;
-pub mod session;
+pub mod output;
+pub mod repl;
+pub mod run;
+#[cfg(feature = "preview")]
+pub mod site;

@@ -7,9 +7,9 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
-use lab::explain::view::TerminalEntry;
-use lab::lesson::{GoalData, GoalKind};
-use lab::session::{Given, Opening, Progress, Session};
+use lab_core::explain::view::TerminalEntry;
+use lab_core::lesson::{GoalData, GoalKind};
+use lab_core::session::{Given, Opening, Progress, Session};
 use script::{Command, Line, ScriptError, parse_script, predicate};
 
 use super::examples::{Examples, load_examples};
@@ -190,7 +190,7 @@ fn at_line(script: &Script, line: u32, message: impl Into<String>) -> LessonErro
 
 fn predicate_errors(lesson: &Lesson) -> Vec<LessonError> {
     let goals = lesson.data.goals.iter().zip(&lesson.predicate_lines);
-    let error = |(goal, first_line): (&lab::lesson::GoalData, &usize)| {
+    let error = |(goal, first_line): (&lab_core::lesson::GoalData, &usize)| {
         let error = predicate::parse(&goal.predicate).err()?;
         let line = first_line + (error.line as usize).saturating_sub(1);
         let message = format!("the goal {}: {}", goal.id, error.message);

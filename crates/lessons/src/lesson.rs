@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
-use lab::lesson::LessonData;
+use lab_core::lesson::LessonData;
 
 /// Names of the site's pages that are not lessons.
 pub(super) const PAGES: [&str; 7] =

@@ -1,7 +1,7 @@
 //! Lessons: one folder each, with data and prose and no code. This crate reads them, renders them as
 //! HTML and proves that what they claim happens.
 //!
-//! It refuses to know the browser. The page gets [`lab::lesson::LessonData`]; everything else is
+//! It refuses to know the browser. The page gets [`lab_core::lesson::LessonData`]; everything else is
 //! written to the lesson's HTML file when the page is built.
 //!
 //! Start reading at [`load_all`], then [`check_command`]. `docs/authoring.md` explains lessons to

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lab::lesson::{GoalData, LessonData, LessonLink, PredictionData, Release};
+use lab_core::lesson::{GoalData, LessonData, LessonLink, PredictionData, Release};
 use script::{Command, Line, parse_script};
 use serde::de::DeserializeOwned;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
-use lab::lesson::GoalKind;
+use lab_core::lesson::GoalKind;
 use serde::Deserialize;
 use toml::Spanned;
 

@@ -1,6 +1,6 @@
 //! Estimates how long a lesson takes, and compares that with its manifest.
 
-use lab::lesson::LessonData;
+use lab_core::lesson::LessonData;
 
 use super::course::Course;
 

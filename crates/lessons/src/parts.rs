@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use lab::lesson::{GoalData, GoalKind, Inline, LessonData, PredictionData, inline};
+use lab_core::lesson::{GoalData, GoalKind, Inline, LessonData, PredictionData, inline};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use script::parse_script;
 

@@ -1,5 +1,5 @@
 // `lab site build` replaces its own earlier output, and nothing else without `--force`. The other commands:
-// crates/cli/tests/overwrite.rs.
+// crates/lab/tests/overwrite.rs.
 
 import assert from "node:assert/strict";
 import { cp, mkdir, readdir, rm } from "node:fs/promises";

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lab::lesson::{GoalData, PredictionData};
+use lab_core::lesson::{GoalData, PredictionData};
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, html};
 
 use super::code::{Language, names};

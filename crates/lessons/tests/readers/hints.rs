@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use lab::lesson::{GoalData, Inline, LessonData, inline};
-use lab::session::Session;
+use lab_core::lesson::{GoalData, Inline, LessonData, inline};
+use lab_core::session::Session;
 
 fn game() -> LessonData {
     let course = lessons::load_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons"));

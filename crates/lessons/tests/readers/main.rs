@@ -11,9 +11,9 @@
 
 use std::path::Path;
 
-use lab::clock::{Clock, Driver, STORY};
-use lab::lesson::GoalData;
-use lab::session::{Opening, Progress, Session};
+use lab_core::clock::{Clock, Driver, STORY};
+use lab_core::lesson::GoalData;
+use lab_core::session::{Opening, Progress, Session};
 use lessons::{Lesson, load_all};
 
 mod hints;

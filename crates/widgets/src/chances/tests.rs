@@ -1,4 +1,4 @@
-use lab::session::{Opening, Session};
+use lab_core::session::{Opening, Session};
 
 use super::*;
 

@@ -4,7 +4,7 @@
 //! What the backup itself had to hold is judged with the clients' history (`histories`): it is a
 //! read of all keys.
 
-use lab::session::Session;
+use lab_core::session::Session;
 use sim::member::kv_core::{KeyValue, LeaseId, RangeRequest, Store};
 use sim::member::{MaintenanceResponse, Response};
 use sim::{Cluster, HistoryRecord, Outcome};

@@ -5,7 +5,7 @@
 
 use std::io::{self, Write};
 
-use lab::session::{Opening, Progress, Session};
+use lab_core::session::{Opening, Progress, Session};
 use rustyline::completion::Completer;
 use rustyline::error::ReadlineError;
 use rustyline::history::DefaultHistory;

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 
 use etcdctl::args::{Environment, Restore};
 use etcdctl::{Output, exit};
-use lab::explain::view::TerminalEntry;
-use lab::session::terminal;
+use lab_core::explain::view::TerminalEntry;
+use lab_core::session::terminal;
 use rustix::process::Signal;
 use script::predicate::Predicate;
 use script::shell::{Variables, expand_words};

@@ -9,7 +9,7 @@ use sim::{Cluster, Property};
 
 use super::restore;
 use histories::{Misfit, revisions, watches};
-use lab::session::{Opening, Progress, Session};
+use lab_core::session::{Opening, Progress, Session};
 use sim::duration_text;
 use sim::member::Micros;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab::session::{Opening, Session};
+use lab_core::session::{Opening, Session};
 
 /// How many points: `cargo xtask prove` asks for more.
 fn points() -> u64 {
@@ -35,7 +35,7 @@ fn every_way_back_leads_on_as_before() {
     let mut compared = 0;
     for seed in 1..=points().div_ceil(POINTS_A_SEED) {
         let mut session = Session::new(not_interactive()).expect("an empty set-up");
-        session.apply(&cli::fuzz::script(seed, 800)).expect("a script");
+        session.apply(&lab::fuzz::script(seed, 800)).expect("a script");
         // The trace so far, at every event after which nothing was left to be issued.
         let mut hashes = BTreeMap::new();
         while session.busy() && session.step() {

@@ -9,9 +9,9 @@ use std::io::{self, BufWriter, Read, Write};
 use std::path::{Path, PathBuf};
 
 use histories::Misfit;
-use lab::explain::view::TerminalEntry;
-use lab::link;
-use lab::session::{Given, Opening, Progress, Session, Traced};
+use lab_core::explain::view::TerminalEntry;
+use lab_core::link;
+use lab_core::session::{Given, Opening, Progress, Session, Traced};
 use lessons::input;
 use sim::member::Release;
 

@@ -10,7 +10,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use lab::lesson::LessonData;
+use lab_core::lesson::LessonData;
 
 use self::marks::Marker;
 use self::report::TABLE;

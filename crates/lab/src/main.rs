@@ -6,13 +6,13 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::{Parser, Subcommand, ValueEnum};
-use cli::engine::run_on_etcd;
-use cli::fuzz::{FuzzOptions, fuzz, print_scripts};
-use cli::link;
-use cli::output::Overwrite;
-use cli::repl::repl;
-use cli::run::{Remarks, RunOptions, run};
-use lab::session::Opening;
+use lab::engine::run_on_etcd;
+use lab::fuzz::{FuzzOptions, fuzz, print_scripts};
+use lab::link;
+use lab::output::Overwrite;
+use lab::repl::repl;
+use lab::run::{Remarks, RunOptions, run};
+use lab_core::session::Opening;
 use sim::member::Release;
 use sim::member::raft_core::Rule;
 
@@ -46,11 +46,11 @@ enum Command {
     },
     /// Creates, checks, packs and prints lessons, and verifies homework.
     #[command(subcommand)]
-    Lessons(cli::course::Command),
+    Lessons(lab::course::Command),
     /// Makes a static site of a course of your own.
     #[cfg(feature = "preview")]
     #[command(subcommand)]
-    Site(cli::site::Command),
+    Site(lab::site::Command),
     /// Looks for a run that breaks something; prints it as a script that `lab run` replays.
     ///
     /// Every seed draws its own cluster, faults and clients. Exit status: 0; 3 if something broke;
@@ -228,7 +228,7 @@ fn execute(command: Command) -> io::Result<u8> {
         Command::Repl { nodes, seed } => repl(nodes, seed, &mut out),
         #[cfg(unix)]
         Command::StandGuard { folder } => {
-            cli::engine::stand_guard(&folder)?;
+            lab::engine::stand_guard(&folder)?;
             Ok(0)
         }
         Command::Lessons(command) => finish(command.run(&mut out)?, &mut out),
@@ -260,7 +260,7 @@ fn execute(command: Command) -> io::Result<u8> {
         }
         Command::Link(Link::Make { nodes, seed, place, view, script }) => {
             let opening = Opening { nodes, seed, interactive: false, ..Opening::default() };
-            let text = cli::run::read_script(&script)?;
+            let text = lab::run::read_script(&script)?;
             let shared = link::make(opening, &text, &place, &view);
             let fragment =
                 shared.and_then(|shared| link::pack(&shared)).map_err(io::Error::other)?;
@@ -277,7 +277,7 @@ fn execute(command: Command) -> io::Result<u8> {
         }
         Command::Hash { seeds: (first, last) } => {
             for seed in first..=last {
-                let hash = lab::fingerprint::fingerprint(seed).map_err(io::Error::other)?;
+                let hash = lab_core::fingerprint::fingerprint(seed).map_err(io::Error::other)?;
                 writeln!(out, "{seed} {hash:016x}")?;
             }
             out.flush()?;

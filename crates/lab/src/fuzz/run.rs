@@ -8,7 +8,7 @@ use super::restore;
 use super::tally::{Strike, Watch};
 use super::{FuzzOptions, Tally};
 use histories::keys::Searched;
-use lab::session::{Opening, Session, Traced};
+use lab_core::session::{Opening, Session, Traced};
 use sim::member::Micros;
 
 /// States that the generic search may try for a key.

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-use lab::session::Session;
+use lab_core::session::Session;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lab::lesson::{GoalKind, LessonData};
-use lab::session::Session;
+use lab_core::lesson::{GoalKind, LessonData};
+use lab_core::session::Session;
 use serde_json::{Value, json};
 use testkit::Random;
 

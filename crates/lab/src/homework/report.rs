@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
-use lab::lesson::{GoalData, LessonData};
+use lab_core::lesson::{GoalData, LessonData};
 
 use super::marks::{GoalId, Reached, Sheet};
 use crate::output::{self, Kind};

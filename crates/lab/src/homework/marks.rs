@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::path::Path;
 
-use lab::lesson::{GoalData, GoalKind, LessonData};
-use lab::session::Session;
+use lab_core::lesson::{GoalData, GoalKind, LessonData};
+use lab_core::session::Session;
 
 use super::work::{Run, Work};
 
