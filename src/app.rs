@@ -1,9 +1,12 @@
 //! The root component. It owns the session and is the only one that changes it.
 
+pub(crate) mod action;
 pub(crate) mod autosave;
+pub(crate) mod bridge;
 mod own_cluster;
 mod sharing;
 mod view;
+mod warnings;
 mod work;
 
 use js_sys::Function;
@@ -12,8 +15,9 @@ use yew::prelude::*;
 
 use self::autosave::Autosave;
 use self::work::Work;
-use crate::action::Action;
-use crate::bridge::Bridge;
+use crate::app::action::Action;
+use crate::app::bridge::Bridge;
+use crate::page::share::{Notice, Share};
 use crate::page::{Handover, Scene};
 use crate::panels::{PanelOptions, Tab};
 use crate::platform;
@@ -21,12 +25,11 @@ use crate::platform::frame::{FrameLoop, real_ms};
 use crate::platform::observe::{Listener, SightWatch, SizeWatch};
 use crate::platform::{dom, share::unlink};
 use crate::session_controller::{Redraw, SessionController};
-use crate::share::{Notice, Share};
 use crate::stage::canvas::Painter;
-use crate::stage::geometry::{Layout, Size};
-use crate::stage::menu::Target;
 use crate::stage::popup::{Anchor, MenuFocus};
-use crate::stage::{StageAction, cut, flight};
+use picture::geometry::{Layout, Size};
+use picture::menu::Target;
+use picture::{StageAction, cut, flight};
 
 /// From this width on, the lab stands beside the text.
 const WIDE: &str = "(min-width: 1100px)";
@@ -319,7 +322,7 @@ impl Component for App {
             if let Some(loaded) = controller.take_loaded() {
                 // An embedded lab has no room for a notice that everything is fine.
                 let is_embedded = ctx.props().scene.embed_options().is_some();
-                let notice = Notice::opened(&loaded, &controller.stage.diagnosis.text);
+                let notice = Notice::opened(&loaded, &controller.stage.diagnosis.to_string());
                 self.notice = Some(notice).filter(|notice| notice.is_bad || !is_embedded);
                 renders = true;
             }
@@ -580,6 +583,11 @@ impl App {
                     Some(id) => (Target::Flight(id), at),
                     None => return self.menu = None,
                 }
+            }
+            StageAction::MoveFocus(from, step) => {
+                let kind =
+                    if matches!(from, Target::Node(_)) { ".node-button" } else { ".link-button" };
+                return dom::focus_along(kind, &from.element_id(), step);
             }
             StageAction::SelectFlight(step) => {
                 self.selected_flight = flight::select(&stage.flights, self.selected_flight, step);

@@ -1,13 +1,12 @@
 //! The page: Yew components around one [`lab_core::session::Session`].
 //!
-//! The components draw the structs of [`lab_core::explain::view`] and send back [`action::Action`]s; they know
+//! The components draw the structs of [`lab_core::explain::view`] and send back [`app::action::Action`]s; they know
 //! nothing about Raft. [`app::App`] owns the session and is the only one that changes it. All
 //! browser APIs are called in [`platform`].
 //!
-//! Start reading at [`app`]. Outside a browser, [`stage::ClusterPicture`] can be rendered on its
-//! own.
+//! Start reading at [`app`]. The picture of the cluster is a crate of its own, [`picture`].
 
-// Without the feature the library is empty, so that native tests do not compile Yew.
+// Without the feature the library is empty: tests of the core alone don't need it.
 #![cfg(feature = "page")]
 #![cfg_attr(
     not(test),
@@ -20,35 +19,17 @@
     )
 )]
 
-mod action;
 mod app;
-mod bridge;
-mod embed;
-mod example;
-mod feed;
 mod fingerprint;
-#[cfg(feature = "ssr")]
-mod first_picture;
-mod frame_text;
-mod icon;
-mod lesson;
 mod page;
 mod panels;
 mod platform;
-mod quote;
 mod session_controller;
-mod share;
-mod solution;
-pub mod stage;
-mod status;
-mod story;
+mod stage;
 mod tools;
 mod transport;
-mod words;
 
 use self::app::{App, AppProps};
-#[cfg(feature = "ssr")]
-pub use self::first_picture::{PictureOf, embedded_picture, first_picture, share_picture};
 use self::page::{Handover, Scene};
 use self::platform::{boot, dom};
 

@@ -1,5 +1,10 @@
 //! The kind of page that is open, and the start of its session.
 
+pub(crate) mod embed;
+pub(crate) mod frame_text;
+pub(crate) mod lesson;
+pub(crate) mod share;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -9,10 +14,10 @@ use lab_core::session::{Opening, Session, Setup};
 use script::ScriptError;
 
 use crate::app::autosave::Playback;
-use crate::embed::EmbedOptions;
+use crate::page::embed::EmbedOptions;
+use crate::page::share::Notice;
 use crate::platform::json::Json;
-use crate::platform::{dom, prose, share, storage};
-use crate::share::Notice;
+use crate::platform::{self, dom, prose, storage};
 
 /// The kind of page, as the HTML file states it.
 #[derive(Clone, Debug)]
@@ -31,13 +36,6 @@ pub(crate) enum Scene {
 #[derive(Clone, Debug)]
 pub(crate) struct Lesson(Rc<LessonData>);
 
-#[cfg(feature = "ssr")]
-impl From<LessonData> for Lesson {
-    fn from(data: LessonData) -> Lesson {
-        Lesson(Rc::new(data))
-    }
-}
-
 impl PartialEq for Lesson {
     fn eq(&self, other: &Lesson) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
@@ -51,9 +49,6 @@ impl std::ops::Deref for Lesson {
         &self.0
     }
 }
-
-/// The set-up of the home page, which starts before the first election. See [`crate::story`].
-const HOME_SETUP: &str = "set latency 15ms\nset check-quorum off\nadvance 600ms";
 
 impl Scene {
     /// Reads it from the page.
@@ -94,9 +89,7 @@ impl Scene {
         match self {
             Scene::Lesson(lesson) => lesson.opening(),
             Scene::Embed(options) => options.opening(Scene::Sandbox.opening()),
-            Scene::Home => {
-                Opening { nodes: 5, seed: 1, setup: HOME_SETUP.to_owned(), ..Opening::default() }
-            }
+            Scene::Home => picture::story::opening(),
             Scene::Sandbox => Opening::sandbox(),
         }
     }
@@ -161,7 +154,7 @@ impl Scene {
 
 /// The session in the address's link, or the reason why it cannot be opened.
 fn linked_session() -> Option<Result<Shared, LinkError>> {
-    let (fragment, text) = share::linked()?;
+    let (fragment, text) = platform::share::linked()?;
     let text = lab_core::link::check(&fragment).and_then(|()| text.ok_or(LinkError::Damaged));
     Some(text.and_then(Shared::parse))
 }
@@ -183,7 +176,7 @@ fn lesson(json: &Json) -> Option<Lesson> {
         etcd: Release::named(&text(json, "etcd")).unwrap_or(Release::NEWEST),
         setup: text(json, "setup"),
         goals,
-        // `static/book.js` asks the questions.
+        // `static/book/book.js` asks the questions.
         predictions: Vec::new(),
         solution: json.texts("solution"),
         panels: json.texts("panels"),

@@ -1,5 +1,5 @@
 //! Renders a lesson that came as a link or file: a program of its own, which only
-//! `static/open-lesson.js` loads.
+//! `static/book/open-lesson.js` loads.
 
 use js_sys::Uint8Array;
 use lessons::Parcel;

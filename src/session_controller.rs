@@ -2,7 +2,10 @@
 //!
 //! It contains no components and no browser calls. [`crate::app::App`] owns the only instance.
 
+pub(crate) mod example;
+pub(crate) mod feed;
 mod playback;
+pub(crate) mod solution;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -14,9 +17,9 @@ use lab_core::session::{Issued, Progress, Session};
 use script::Paste;
 
 use self::playback::Played;
-use crate::example::Example;
 use crate::panels::{Explanation, PanelContent, PanelData, PanelOptions, Tab};
-use crate::solution::Solution;
+use crate::session_controller::example::Example;
+use crate::session_controller::solution::Solution;
 use crate::transport::TimelineData;
 
 /// Width of the timeline on a usual screen.
@@ -137,7 +140,7 @@ impl SessionController {
             panels,
             session,
             held: !playing,
-            announcement: stage.diagnosis.text.clone(),
+            announcement: stage.diagnosis.to_string(),
             stage,
             panels_due_ms: 0.0,
             panels_are_behind: false,
@@ -555,8 +558,11 @@ impl SessionController {
         self.panels.stage = Rc::new(self.session.stage());
         self.panels.end = self.session.end();
         let may_announce = self.announce_due_ms <= 0.0 || !self.is_running();
-        if may_announce && self.announcement != self.stage.diagnosis.text {
-            self.announcement.clone_from(&self.stage.diagnosis.text);
+        if may_announce
+            && let sentence = self.stage.diagnosis.to_string()
+            && self.announcement != sentence
+        {
+            self.announcement = sentence;
             self.announce_due_ms = ANNOUNCE_MS;
         }
         if !self.session.needs_time() {

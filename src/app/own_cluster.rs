@@ -4,10 +4,10 @@ use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;
+use crate::page::share::Notice;
 use crate::page::{Lesson, Scene};
 use crate::panels::Tab;
 use crate::session_controller::SessionController;
-use crate::share::Notice;
 
 /// The notice of a scored goal, until the run ends.
 pub(super) const PAUSED: &str =

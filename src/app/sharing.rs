@@ -6,11 +6,11 @@ use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;
-use crate::embed::EmbedOptions;
 use crate::page::Scene;
+use crate::page::embed::EmbedOptions;
+use crate::page::share::{Notice, Share};
 use crate::panels::Tab;
 use crate::platform;
-use crate::share::{Notice, Share};
 
 impl App {
     pub(super) fn share(&mut self, ctx: &Context<App>, share: Share) {

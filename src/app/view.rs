@@ -4,23 +4,25 @@ use lab_core::explain::roster::Roster;
 use yew::prelude::*;
 
 use super::own_cluster::{cover, is_covered};
+use super::warnings::warnings;
 use super::{App, Built, Callbacks, Msg, OpenMenu};
-use crate::action::Action;
-use crate::frame_text::{FrameStory, FrameTask};
-use crate::icon::{self, filled_icon, icon};
-use crate::lesson::{CurrentGoal, Goals, portal};
+use crate::app::action::Action;
+use crate::page::frame_text::{FrameStory, FrameTask};
+use crate::page::lesson::{CurrentGoal, Goals, portal};
 use crate::page::{Lesson, Scene};
+use crate::page::{embed, share};
 use crate::panels::splitter::{Split, Splitter};
 use crate::panels::{Panels, Tab};
-use crate::platform::dom;
+use crate::platform::{dom, prose};
 use crate::session_controller::SessionController;
 use crate::stage::Stage;
-use crate::stage::menu::menu;
 use crate::stage::popup::Popup;
-use crate::story::Story;
 use crate::tools::{Tools, ToolsState};
 use crate::transport::{TimeState, Transport};
-use crate::{embed, share, status, story};
+use picture::icon::{self, filled_icon, icon};
+use picture::menu::menu;
+use picture::story::{Story, StoryAction};
+use picture::{status, story};
 
 impl App {
     pub(super) fn lab(&self, ctx: &Context<App>, controller: &SessionController) -> Html {
@@ -89,12 +91,17 @@ impl App {
                         { diagnosis(controller) }
                     </div>
                     { share::notice_region(self.notice.as_ref(), &callbacks.share) }
-                    { status::warnings(stage, &callbacks.action) }
+                    { warnings(stage, &callbacks.action) }
                     { self.stage(controller) }
                     <Story
                         beat={story::beat(stage, controller.undo_line())}
                         playing={controller.is_running()}
-                        on_action={&callbacks.action}
+                        lessons={prose::link(".resume").unwrap_or_default()}
+                        on_action={callbacks.action.reform(|action| match action {
+                            StoryAction::Play => Action::Play(true),
+                            StoryAction::Run(line) => Action::Run(line),
+                            StoryAction::Reset => Action::Reset,
+                        })}
                     />
                     { self.transport(controller, true) }
                 </div>
@@ -144,7 +151,7 @@ impl App {
                     </button>
                 </div>
                 { share::notice_region(self.notice.as_ref(), &callbacks.share) }
-                { status::warnings(stage, &callbacks.action) }
+                { warnings(stage, &callbacks.action) }
                 { self.frame_text(ctx, controller) }
                 { self.stage(controller) }
                 { self.transport(controller, simple) }

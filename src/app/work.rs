@@ -1,4 +1,4 @@
-//! Passes on the run that reached a goal, so that the reader can hand it in (`static/work.js`).
+//! Passes on the run that reached a goal, so that the reader can hand it in (`static/book/work.js`).
 
 use std::collections::BTreeMap;
 

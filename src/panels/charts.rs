@@ -12,7 +12,7 @@ pub(super) fn Charts() -> Html {
         let place = place.clone();
         use_effect_with((), move |()| bridge::fill(&place));
     }
-    // `static/boot.js` marks the element with its state, which decides which of the texts is
+    // `static/start/boot.js` marks the element with its state, which decides which of the texts is
     // visible.
     html! {
         <div ref={place} class="charts" data-widget="charts">

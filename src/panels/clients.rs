@@ -9,8 +9,8 @@ use yew::prelude::*;
 use super::PanelOptions;
 use super::data::REQUESTS_PER_PAGE;
 use super::table::{choices, table};
-use crate::action::Action;
-use crate::words;
+use crate::app::action::Action;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ClientsProps {
@@ -113,7 +113,7 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
                     { jump(event, took(at_micros), "the end of") }
                 }
             </td>
-            <td data-knows={words::knows(request.knows)}>
+            <td data-knows={words::knows_class(request.knows)}>
                 { words::knows(request.knows) }
                 <small><bdi>{ format!(" {answer}") }</bdi></small>
                 if let Some(explanation) = words::knows_explanation(request.knows) {

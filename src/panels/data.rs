@@ -11,7 +11,7 @@ use lab_core::explain::view::{
 use lab_core::session::Session;
 
 use super::Tab;
-use crate::feed::Feed;
+use crate::session_controller::feed::Feed;
 
 /// Number of requests listed at first, and added by each click on "Older requests".
 pub(crate) const REQUESTS_PER_PAGE: usize = 60;

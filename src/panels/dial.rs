@@ -5,7 +5,7 @@ use std::rc::Rc;
 use lab_core::explain::dials::{DialView, SettingsView};
 use yew::prelude::*;
 
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
 
 #[derive(Properties, PartialEq)]

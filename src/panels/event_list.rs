@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lab_core::explain::view::{FeedItem, Mark};
 
-use crate::feed::Feed;
+use crate::session_controller::feed::Feed;
 
 /// Past events listed at first, and added by each click on "Earlier".
 const PAGE: usize = 150;

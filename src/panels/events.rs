@@ -9,10 +9,10 @@ use yew::prelude::*;
 use super::Explanation;
 use super::event_list::{Kind, window};
 use super::table::choices;
-use crate::action::Action;
-use crate::feed::Feed;
+use crate::app::action::Action;
 use crate::platform::place;
-use crate::words;
+use crate::session_controller::feed::Feed;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct EventsProps {

@@ -7,10 +7,10 @@ use lab_core::explain::roster::Roster;
 use lab_core::explain::view::{Condition, Seat, StageView, TerminalEntry};
 use yew::prelude::*;
 
-use crate::action::Action;
+use crate::app::action::Action;
+use crate::panels::quote::{etcdctl, word};
 use crate::platform::dom;
-use crate::quote::{etcdctl, word};
-use crate::words;
+use picture::words;
 
 /// The fields of the form, and the last request made with it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,9 +14,9 @@ use super::data::KeyLayout;
 use super::key_form::{KeyForm, KeyFormState, last_result};
 use super::key_table::{Cell, Row, rows};
 use super::table::{choices, table, text_cells};
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct KeysProps {

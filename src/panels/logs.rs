@@ -9,9 +9,9 @@ use yew::prelude::*;
 use super::PanelOptions;
 use super::log_table::{Place, columns_in, step};
 use super::table::{table, text_cells};
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct LogsProps {

@@ -6,8 +6,8 @@ use lab_core::explain::view::{FlightView, NodeView, StageView};
 use yew::prelude::*;
 
 use super::table::{table, text_cells};
-use crate::action::Action;
-use crate::words;
+use crate::app::action::Action;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct MessagesProps {
@@ -48,7 +48,7 @@ fn node_row(node: &NodeView, stage: &StageView) -> Html {
     let cut_off = stage.links.iter().filter(|link| link.to == node.id && link.cut);
     let cut_off: Vec<u8> = cut_off.map(|link| link.from).collect();
     let cells = [
-        words::standing(node.condition, node.seat, node.role).to_owned(),
+        words::standing(node.condition, node.seat, node.role),
         node.term.to_string(),
         node_or_dash(node.vote),
         node_or_dash(node.leader),

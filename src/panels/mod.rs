@@ -15,6 +15,7 @@ mod logs;
 mod messages;
 mod node;
 mod prompt;
+pub(crate) mod quote;
 mod settings;
 pub(crate) mod splitter;
 mod table;
@@ -38,7 +39,7 @@ use self::splitter::{Split, Splitter};
 pub(crate) use self::tabs::Tab;
 use self::tabs::TabList;
 use self::terminal::Terminal;
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
 use crate::tools::{Tools, ToolsState};
 

@@ -6,8 +6,8 @@ use lab_core::explain::inspect::{Fact, Group, NodeDetail, Table};
 use yew::prelude::*;
 
 use super::PanelOptions;
-use crate::action::Action;
-use crate::words;
+use crate::app::action::Action;
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct NodePanelProps {

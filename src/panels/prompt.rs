@@ -6,7 +6,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::typing::Typing;
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::{dom, field};
 
 /// Maximum number of completions shown.

@@ -9,10 +9,10 @@ use lab_core::explain::view::Level;
 use yew::prelude::*;
 
 use super::dial::Dial;
-use crate::action::Action;
-use crate::icon::{self, icon};
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words;
+use picture::icon::{self, icon};
+use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct SettingsProps {

@@ -2,9 +2,9 @@
 
 use yew::prelude::*;
 
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words;
+use picture::words;
 
 /// A panel, by its tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -8,10 +8,10 @@ use yew::prelude::*;
 
 use super::prompt::Prompt;
 use super::typing::history;
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::observe::SizeWatch;
 use crate::platform::{dom, prose, share};
-use crate::words;
+use picture::words;
 
 /// Maximum number of entries shown. Older ones are in the saved script.
 const ENTRIES_MAX: usize = 200;

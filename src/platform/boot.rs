@@ -1,4 +1,4 @@
-//! The object `raftLab` of the boot file (`static/boot.js`).
+//! The object `raftLab` of the boot file (`static/start/boot.js`).
 
 use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};

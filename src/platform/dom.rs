@@ -9,8 +9,8 @@ use web_sys::{
 use yew::{BaseComponent, Html, NodeRef};
 
 use super::frame::real_ms;
-use crate::stage::Point;
-use crate::stage::geometry::Size;
+use picture::geometry::Point;
+use picture::geometry::Size;
 
 /// The window.
 pub(crate) fn window() -> Option<Window> {

@@ -9,7 +9,7 @@ use web_sys::{
 };
 
 use super::dom;
-use crate::stage::geometry::Size;
+use picture::geometry::Size;
 
 /// Reports the size of an element, at once and after every change, until it is dropped.
 pub(crate) struct SizeWatch {

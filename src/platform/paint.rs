@@ -5,7 +5,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::NodeRef;
 
 use super::dom;
-use crate::stage::geometry::Size;
+use picture::geometry::Size;
 
 /// The context of a canvas, cleared and scaled to CSS pixels.
 pub(crate) fn begin(canvas: &NodeRef, size: Size) -> Option<CanvasRenderingContext2d> {

@@ -4,8 +4,8 @@ use web_sys::{Element, HtmlElement};
 use yew::NodeRef;
 
 use super::dom;
-use crate::stage::geometry::Point;
-use crate::words::px;
+use picture::geometry::Point;
+use picture::words::px;
 
 /// Distance between a menu and the edge of its area, in pixels.
 const GAP: f64 = 8.0;

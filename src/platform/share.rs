@@ -1,4 +1,4 @@
-//! Links and files, through the object `raftLab` of the boot file and `static/share.js`.
+//! Links and files, through the object `raftLab` of the boot file and `static/shared/share.js`.
 
 use js_sys::Reflect;
 use wasm_bindgen::JsValue;
@@ -71,7 +71,7 @@ fn js_function(on_done: OnDone) -> JsValue {
     })
 }
 
-/// Calls `raftLab.share`, which loads `static/share.js` and calls the function `name` there.
+/// Calls `raftLab.share`, which loads `static/shared/share.js` and calls the function `name` there.
 fn call(name: &str, arguments: &[JsValue]) {
     let arguments: Vec<JsValue> =
         [name.into()].into_iter().chain(arguments.iter().cloned()).collect();

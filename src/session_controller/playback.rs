@@ -6,8 +6,8 @@ use lab_core::clock::STORY;
 use lab_core::explain::view::{FeedItem, Mark};
 
 use super::{Redraw, SessionController};
-use crate::example::Example;
-use crate::solution::{Caption, Next, Solution};
+use crate::session_controller::example::Example;
+use crate::session_controller::solution::{Caption, Next, Solution};
 
 /// What was played from the text last.
 pub(super) struct Played {

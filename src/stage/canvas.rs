@@ -9,10 +9,10 @@ use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
 use web_sys::CanvasRenderingContext2d;
 use yew::NodeRef;
 
-use super::flight::{Place, place};
-use super::geometry::{Arc, Layout, Point, share};
 use crate::platform::paint;
-use crate::words::px;
+use picture::flight::{Place, message_unit, place};
+use picture::geometry::{Arc, Layout, Point, share};
+use picture::words::px;
 
 /// Virtual microseconds for which a cross marks a lost message.
 const CROSS_MICROS: f64 = 150_000.0;
@@ -25,11 +25,6 @@ const TAIL: f64 = 6.0;
 
 /// Position of that cross on a cut link, as a part of its length.
 const LOST_AT: f64 = 0.06;
-
-/// Half the width of a small message.
-pub(super) fn message_unit(layout: &Layout) -> f64 {
-    (layout.radius * 0.155).clamp(4.5, 12.0)
-}
 
 /// The colours of the theme.
 #[derive(Clone, Debug, Default)]
@@ -236,8 +231,10 @@ impl Pen<'_> {
         self.context.set_line_width(2.0);
         match flight.kind {
             FlightKind::Heartbeat => self.disc(at, self.unit * 0.85, true),
-            FlightKind::Append if flight.label.is_empty() => self.block(at, self.unit * 1.3, ""),
-            FlightKind::Append => self.block(at, self.unit * 2.4, &flight.label),
+            FlightKind::Append if flight.caption().is_empty() => {
+                self.block(at, self.unit * 1.3, "")
+            }
+            FlightKind::Append => self.block(at, self.unit * 2.4, &flight.caption()),
             FlightKind::Reply => self.disc(at, self.unit * 0.8, false),
             FlightKind::VoteRequest if flight.name.starts_with("Pre") => {
                 self.diamond(at, 1.0, false)
@@ -248,7 +245,7 @@ impl Pen<'_> {
                 self.diamond(at, 1.3, false);
                 self.line(at, self.unit * 0.9, -1.0);
             }
-            FlightKind::Snapshot => self.stack(at, &flight.label),
+            FlightKind::Snapshot => self.stack(at, &flight.caption()),
             FlightKind::Other => self.triangle(at),
         }
     }

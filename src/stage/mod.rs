@@ -2,47 +2,21 @@
 //! on a canvas between them ([`canvas`]).
 
 pub(crate) mod canvas;
-mod client;
-pub(crate) mod cut;
-pub(crate) mod flight;
-pub(crate) mod geometry;
 mod legend;
-mod link;
-pub(crate) mod menu;
-mod menu_button;
-mod node;
-mod parts;
-mod picture;
 mod pointing;
 pub(crate) mod popup;
-#[cfg(feature = "ssr")]
-pub(crate) mod still;
 
 use std::rc::Rc;
 
 use lab_core::explain::view::StageView;
 use yew::prelude::*;
 
-use self::geometry::Layout;
-pub use self::geometry::{Point, Size};
 use self::legend::Legend;
-pub use self::menu::Target;
-pub use self::picture::{ClusterPicture, ClusterPictureProps};
 use self::pointing::use_pointer;
-use crate::words;
-
-/// An action of the reader on the stage.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum StageAction {
-    /// Open the menu of a node, link or message.
-    OpenMenu(Target),
-    /// Click on the background: a message may be there.
-    Click(Point),
-    /// Cut the links that a line between two points crosses.
-    Cut(Point, Point),
-    /// Select a message by keyboard: so many after the selected one.
-    SelectFlight(i32),
-}
+use picture::geometry::{Layout, Size};
+use picture::menu::{self, Target};
+use picture::words;
+use picture::{ClusterPicture, StageAction};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct StageProps {
@@ -92,7 +66,7 @@ fn flights_button(
 ) -> Html {
     let selected = view.flights.iter().find(|flight| Some(flight.id) == selected);
     let label = match (selected, view.flights.len()) {
-        (Some(flight), _) => format!("{}: {}", menu::flight_name(flight), flight.text),
+        (Some(flight), _) => format!("{}: {}", menu::flight_name(flight), flight.content()),
         (None, 0) => "No messages in flight".to_owned(),
         (None, 1) => "1 message under way".to_owned(),
         (None, count) => format!("{count} messages in flight: arrow keys move between them"),

@@ -6,11 +6,11 @@ use std::rc::Rc;
 use lab_core::explain::view::StageView;
 use yew::prelude::*;
 
-use super::StageAction;
-use super::geometry::{Layout, Point};
-use super::parts::{Part, explain, part_at};
 use crate::platform::{dom, place};
-use crate::words::px;
+use picture::StageAction;
+use picture::geometry::{Layout, Point};
+use picture::parts::{Part, explain, part_at};
+use picture::words::px;
 
 /// Pixels that a pointer moves before it draws.
 const DRAG_MIN: f64 = 14.0;

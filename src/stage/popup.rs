@@ -2,10 +2,10 @@
 
 use yew::prelude::*;
 
-use super::geometry::Point;
-use super::menu::{Menu, MenuItem};
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::{dom, place};
+use picture::geometry::Point;
+use picture::menu::{Menu, MenuItem};
 
 /// Position of "Inspect" in the menu, after the most frequent actions.
 const INSPECT_POSITION: usize = 3;

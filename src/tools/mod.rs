@@ -6,9 +6,9 @@ use lab_core::explain::roster::Roster;
 use yew::prelude::*;
 
 use self::partition::Partition;
-use crate::action::Action;
-use crate::icon::{self, icon};
-use crate::words;
+use crate::app::action::Action;
+use picture::icon::{self, icon};
+use picture::words;
 
 /// Maximum number of nodes.
 const NODES_MAX: u8 = 7;

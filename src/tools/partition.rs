@@ -6,10 +6,10 @@ use std::rc::Rc;
 use lab_core::explain::roster::{Outlook, Preset, Roster, partition_line};
 use yew::prelude::*;
 
-use crate::action::Action;
-use crate::icon::{self, icon};
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words;
+use picture::icon::{self, icon};
+use picture::words;
 
 /// Names of the groups.
 const GROUPS: [&str; 7] = ["A", "B", "C", "D", "E", "F", "G"];

@@ -2,8 +2,8 @@
 
 use lab_core::explain::view::{FeedItem, Mark};
 
-use crate::feed::Feed;
-use crate::words;
+use crate::session_controller::feed::Feed;
+use picture::words;
 
 /// Minimum distance between two marks of one kind. Closer ones are left out.
 const MARK_DISTANCE_MIN: f64 = 0.6;

@@ -10,12 +10,12 @@ use yew::prelude::*;
 
 use self::replay::Replay;
 use self::timeline::Timeline;
-use crate::action::Action;
-use crate::feed::Feed;
-use crate::icon::{self, filled_icon, icon};
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::solution::Caption;
-use crate::words;
+use crate::session_controller::feed::Feed;
+use crate::session_controller::solution::Caption;
+use picture::icon::{self, filled_icon, icon};
+use picture::words;
 
 /// The current time and how it passes.
 #[derive(Clone, Debug, PartialEq)]

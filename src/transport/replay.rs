@@ -2,9 +2,9 @@
 
 use yew::prelude::*;
 
-use crate::action::Action;
-use crate::icon::{self, filled_icon};
-use crate::solution::Caption;
+use crate::app::action::Action;
+use crate::session_controller::solution::Caption;
+use picture::icon::{self, filled_icon};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ReplayProps {

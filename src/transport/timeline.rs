@@ -4,9 +4,9 @@ use yew::prelude::*;
 
 use super::TimelineData;
 use super::chart::{Band, Chart, MarkIndex, Tick, chart, near};
-use crate::action::Action;
+use crate::app::action::Action;
 use crate::platform::dom;
-use crate::words::{self, Decimal};
+use picture::words::{self, Decimal};
 
 /// Width of the slider's thumb in pixels. The slider is wider than the picture by this.
 const THUMB: f64 = 24.0;

@@ -328,7 +328,7 @@ pub(crate) fn save(name: &str, text: &str) {
     share("save", &name.into(), &text.into());
 }
 
-/// What `static/share.js` does, by way of the boot file.
+/// What `static/shared/share.js` does, by way of the boot file.
 fn share(function: &str, first: &JsValue, second: &JsValue) -> Option<()> {
     let lab = Reflect::get(&js_sys::global(), &"raftLab".into()).ok()?;
     let share: Function = Reflect::get(&lab, &"share".into()).ok()?.dyn_into().ok()?;

@@ -1,5 +1,5 @@
 //! The session beside the prose, through two functions that the page's program gives to the boot file:
-//! one asks and is told as text (`src/bridge.rs` says which questions there are), one gives a line. That there is
+//! one asks and is told as text (`src/app/bridge.rs` says which questions there are), one gives a line. That there is
 //! something new to be asked is said by an event: while time stands still, nothing runs here.
 
 use std::cell::{Cell, RefCell};

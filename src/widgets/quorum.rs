@@ -5,7 +5,7 @@ use std::rc::Rc;
 use crate::dom::{El, button, came_from, el};
 use crate::live;
 
-/// What is told of the live cluster: `src/bridge.rs` writes it.
+/// What is told of the live cluster: `src/app/bridge.rs` writes it.
 struct Cluster {
     voters: usize,
     quorum: usize,

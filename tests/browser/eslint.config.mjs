@@ -16,7 +16,7 @@ export default [
     },
   },
   { files: ["static/**/*.js", "crates/**/*.js"], languageOptions: { globals: { ...globals.browser, raftLab: "readonly" } } },
-  { files: ["static/{theme,embed,raft-lab}.js"], languageOptions: { sourceType: "script" } },
+  { files: ["static/start/theme.js", "static/embed/*.js"], languageOptions: { sourceType: "script" } },
   // Tests also contain functions that run in the page, so they use its globals.
   {
     files: ["**/*.mjs"],

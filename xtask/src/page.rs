@@ -14,12 +14,13 @@ use crate::tools;
 pub(crate) const HOOK: &str = "RAFT_LAB_HOOK";
 
 /// What the page's programs and styles are built from.
-pub(crate) const CODE: [&str; 8] = [
+pub(crate) const CODE: [&str; 9] = [
     "Cargo.lock",
     "Cargo.toml",
     "Trunk.toml",
     "crates",
     "index.html",
+    "locales",
     "src",
     "static",
     "xtask/src",
@@ -81,6 +82,7 @@ pub(crate) fn trunk(profile: Profile, folders: Profile) -> Result<Command> {
     let mut trunk = command("trunk");
     trunk.args(["build", "--offline", "--dist"]).arg(folders.site());
     trunk.env("PATH", tools.path()?).env("RAFT_LAB_PAGE", folders.shell());
+    trunk.env("RAFT_LAB_FLUENT", tools::fluent()?);
     // Its errors are about our page; where in Trunk they came from helps nobody.
     trunk.env("RUST_BACKTRACE", "0");
     // NO_COLOR=1 is what people set, and what Trunk refuses: it wants true or false.

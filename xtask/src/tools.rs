@@ -58,6 +58,32 @@ pub(crate) fn for_page(profile: Profile) -> Result<Tools> {
     Ok(Tools { dirs })
 }
 
+/// The folder of `@fluent/bundle`, which formats the page's words. It is fetched once.
+///
+/// # Errors
+/// It isn't in the cache, and npm is missing or has no network.
+pub(crate) fn fluent() -> Result<PathBuf> {
+    const PACKAGE: &str = "@fluent/bundle";
+    let version = "0.19.1";
+    let home = cache()?.join(format!("fluent-bundle-{version}"));
+    let folder = home.join("node_modules").join(PACKAGE);
+    if !folder.join("index.js").is_file() {
+        std::fs::create_dir_all(&home)?;
+        install_package(&format!("{PACKAGE}@{version}"), &home).with_context(|| {
+            format!("the page needs {PACKAGE}; install Node.js 20 or newer with npm")
+        })?;
+    }
+    Ok(folder)
+}
+
+fn install_package(package: &str, home: &Path) -> Result<()> {
+    println!("fetching {package} from npm");
+    let mut install = command(if cfg!(windows) { "npm.cmd" } else { "npm" });
+    install.args(["install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix"]);
+    install.arg(home).arg(package);
+    watch(&mut install, DOWNLOAD_LIMIT, &mut |line| println!("{line}"))
+}
+
 /// Makes sure that this toolchain can compile to WebAssembly.
 ///
 /// # Errors
@@ -228,11 +254,7 @@ impl Tool {
     }
 
     fn install_package(&self, package: &str, home: &Path) -> Result<()> {
-        println!("fetching {} {} from npm", self.name, self.version);
-        let mut install = command(if cfg!(windows) { "npm.cmd" } else { "npm" });
-        install.args(["install", "--no-audit", "--no-fund", "--loglevel=error", "--prefix"]);
-        install.arg(home).arg(format!("{package}@{}", self.version));
-        watch(&mut install, DOWNLOAD_LIMIT, &mut |line| println!("{line}")).with_context(|| {
+        install_package(&format!("{package}@{}", self.version), home).with_context(|| {
             let name = self.name;
             format!(
                 "{name} is missing; install Node.js 20 or newer with npm, or put {name} on PATH"

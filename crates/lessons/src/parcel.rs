@@ -123,7 +123,7 @@ impl Parcel {
         format!("{value:#}\n")
     }
 
-    /// Renders the lesson, as JSON for `static/open-lesson.js`.
+    /// Renders the lesson, as JSON for `static/book/open-lesson.js`.
     ///
     /// # Errors
     /// The mistakes in the lesson, with file and line.

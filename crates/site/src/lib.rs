@@ -24,12 +24,14 @@ mod shell;
 mod template;
 #[cfg(not(feature = "publish"))]
 mod unpublished;
+mod words;
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use catalogue::Catalogue;
 use lessons::{
     Course, Examples, Lesson, LessonError, load_all, load_course, load_examples, load_glossary,
 };
@@ -64,6 +66,7 @@ pub struct Content {
     lessons: Vec<Lesson>,
     terms: Vec<(String, String)>,
     examples: Examples,
+    catalogue: Catalogue,
 }
 
 impl Content {
@@ -72,6 +75,10 @@ impl Content {
     /// # Errors
     /// All errors in its files.
     pub fn read(folder: &Path) -> Result<Content, Vec<LessonError>> {
+        words::read(folder)?.with(|| Content::read_lessons(folder))
+    }
+
+    fn read_lessons(folder: &Path) -> Result<Content, Vec<LessonError>> {
         let (course, lessons) = (load_course(folder)?, load_all(folder)?);
         if lessons.is_empty() {
             let message = "there is no lesson here: `lab lessons new my-lesson` makes one";
@@ -83,6 +90,7 @@ impl Content {
             lessons,
             terms: load_glossary(folder)?,
             examples: load_examples(folder)?,
+            catalogue: Catalogue::current(),
         })
     }
 
@@ -115,9 +123,20 @@ impl Site<'_> {
         publisher: &Publisher,
         audience: Audience,
     ) -> Result<Site<'a>> {
+        content.catalogue.with(|| Site::build(shell, content, publisher, audience))
+    }
+
+    fn build<'a>(
+        shell: &'a Shell,
+        content: &Content,
+        publisher: &Publisher,
+        audience: Audience,
+    ) -> Result<Site<'a>> {
         let course = &content.course;
         let mut files = BTreeMap::new();
         let template = styled(shell, course, &mut files)?;
+        let words = words::publish(&content.catalogue, &mut files);
+        let template = template::fill(&template, "<!--words-->", &words)?;
         let pages = Pages { template: &template, content, publisher };
         let painter = match audience {
             Audience::Readers => Some(Painter::new(shell)?),

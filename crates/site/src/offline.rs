@@ -1,4 +1,4 @@
-//! The list of files that `static/service-worker.js` keeps in the reader's browser.
+//! The list of files that `static/start/service-worker.js` keeps in the reader's browser.
 
 use std::collections::BTreeMap;
 

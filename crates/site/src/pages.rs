@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result, anyhow};
 use lessons::{Course, Lesson, home_list_html};
-use raft_lab::PictureOf;
+use picture::PictureOf;
 
 use super::head::Publisher;
 use super::preview::Painter;
@@ -215,7 +215,7 @@ impl Pages<'_> {
     fn filled(&self, page: &Page) -> Result<String> {
         let (course, publisher) = (self.course(), self.publisher);
         let lesson = self.lesson_of(page);
-        let picture = raft_lab::first_picture(self.picture(page));
+        let picture = picture::first_picture(self.picture(page));
         let picture = picture.map_err(|error| anyhow!("its first picture: {error}"))?;
         let main = page.main.clone() + &self.end(page);
         let main = main + &lesson.map(Lesson::foot_html).unwrap_or_default();
@@ -271,7 +271,7 @@ impl Pages<'_> {
             }
             None => return Ok(None),
         };
-        let stage = raft_lab::share_picture(self.picture(page), lines);
+        let stage = picture::share_picture(self.picture(page), lines);
         let stage = stage.map_err(|error| anyhow!("the picture of {}: {error}", page.name))?;
         let text = "Try it yourself: a real Raft cluster runs in this page.";
         painter.draw(&label, title, text, &stage).map(Some)

@@ -57,7 +57,7 @@ impl Painter {
 /// # Errors
 /// The script cannot be run.
 pub fn figure(nodes: u8, seed: u64, script: &str) -> Result<String> {
-    let picture = raft_lab::embedded_picture(nodes, seed, script);
+    let picture = picture::embedded_picture(nodes, seed, script);
     let (stage, sentence) = picture.map_err(|error| anyhow!(error))?;
     let (mut top, mut text) = (16, String::new());
     for line in lines(&sentence, 68) {
@@ -218,7 +218,7 @@ mod tests {
         let painter = Painter::new(&Shell::open(&page).unwrap()).unwrap();
         fs::remove_dir_all(page).unwrap();
         assert!(!painter.style.contains("var("), "{}", painter.style);
-        let stage = raft_lab::share_picture(raft_lab::PictureOf::Sandbox, "").unwrap();
+        let stage = picture::share_picture(picture::PictureOf::Sandbox, "").unwrap();
         let png = painter.draw("Raft Lab", "Elections", "A text", &stage).unwrap();
         let picture = Pixmap::decode_png(&png).unwrap();
         let colours: std::collections::BTreeSet<_> = picture

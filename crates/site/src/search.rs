@@ -1,4 +1,4 @@
-//! The index that `static/search.js` searches: what the lessons say, section by section, and the glossary.
+//! The index that `static/book/search.js` searches: what the lessons say, section by section, and the glossary.
 //!
 //! It is read off the HTML that the lessons became, so that what is found is what stands there. What a
 //! learner is to find out first is left out: hints, solutions, and why an answer is right.

@@ -48,7 +48,7 @@ pub(crate) fn alone(html: &str) -> Result<String> {
     Ok(before + after.trim_start())
 }
 
-/// A page whose lab stays hidden and unloaded until `static/open-lesson.js` has a lesson for it.
+/// A page whose lab stays hidden and unloaded until `static/book/open-lesson.js` has a lesson for it.
 pub(crate) fn awaiting_lesson(html: &str) -> Result<String> {
     let html = postpone_scripts(html)?.replace(" data-module>", " data-with-lesson>");
     let html = fill(&html, "<link rel=\"program\"", "<link rel=\"program-with-lesson\"")?;
@@ -57,7 +57,7 @@ pub(crate) fn awaiting_lesson(html: &str) -> Result<String> {
     fill(&html, "</head>", "<link rel=\"later\" href=\"open-lesson.js\" data-module>\n</head>")
 }
 
-/// Leaves the module scripts and what they import to `static/theme.js`, which loads them once the text is on the screen.
+/// Leaves the module scripts and what they import to `static/start/theme.js`, which loads them once the text is on the screen.
 ///
 /// # Errors
 /// The page has no module script.

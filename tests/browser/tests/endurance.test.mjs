@@ -129,7 +129,7 @@ describe("endurance", () => {
 
 const idle = (runs) => Object.values(runs).every((count) => count === 0);
 
-// Waits until nothing runs any more. A page does its last work for later within ten seconds (`static/release.js`).
+// Waits until nothing runs any more. A page does its last work for later within ten seconds (`static/start/release.js`).
 async function calm({ page }, counts) {
   await painted(page);
   await passes(11_000);

@@ -5,6 +5,7 @@
 
 mod assets;
 mod programs;
+mod scripts;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -63,6 +64,8 @@ fn page_folder() -> Result<PathBuf> {
 fn take_page(staged: &Path) -> Result<Shell> {
     let template = fs::read_to_string(staged.join("index.html"))
         .context("Trunk has staged no readable index.html")?;
+    scripts::strip_comments(staged)?;
+    scripts::add_fluent(staged)?;
     let template = assets::join_styles(staged, &template)?;
     let template = assets::postpone_program(&template)?;
     let template = programs::announce(staged, "widgets", &template)?;

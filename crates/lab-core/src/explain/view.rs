@@ -4,6 +4,8 @@
 //! votes or compares indexes. Times are virtual microseconds, so positions on the screen depend on
 //! virtual time alone, and pausing shows the exact moment.
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 pub use crate::explain::entry::{Piece, PieceKind, TerminalEntry, Written};
@@ -60,6 +62,12 @@ pub struct Diagnosis {
     pub level: Level,
     /// One sentence: "n1 leads term 2 but reaches 2 of 5 voters: it cannot commit".
     pub text: String,
+}
+
+impl fmt::Display for Diagnosis {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
 }
 
 /// Importance of a message, which colour alone never shows.
@@ -327,6 +335,18 @@ pub struct FlightView {
     pub arrives_micros: u64,
     /// When it gets lost on the way, if it does.
     pub dies_micros: Option<u64>,
+}
+
+impl FlightView {
+    /// Its content in one line.
+    pub fn content(&self) -> String {
+        self.text.clone()
+    }
+
+    /// A short label drawn on it (`+2`), often empty.
+    pub fn caption(&self) -> String {
+        self.label.clone()
+    }
 }
 
 /// A message that was lost as it was sent.

@@ -1,0 +1,47 @@
+//! Pictures of a cluster, as Yew components. The page shows them, and `site` renders them into a
+//! page's HTML and into previews.
+//!
+//! Each is a function of the structs of [`lab_core::explain::view`]. None calls a browser API or
+//! changes a session: what the reader does comes back as a [`StageAction`].
+//!
+//! Start reading at [`ClusterPicture`].
+
+mod client;
+mod cluster;
+pub mod cut;
+#[cfg(feature = "ssr")]
+mod first_picture;
+pub mod flight;
+pub mod geometry;
+pub mod icon;
+mod link;
+pub mod menu;
+mod menu_button;
+mod node;
+pub mod parts;
+pub mod status;
+#[cfg(feature = "ssr")]
+mod still;
+pub mod story;
+pub mod words;
+
+pub use self::cluster::{ClusterPicture, ClusterPictureProps};
+#[cfg(feature = "ssr")]
+pub use self::first_picture::{PictureOf, embedded_picture, first_picture, share_picture};
+use self::geometry::Point;
+use self::menu::Target;
+
+/// An action of the reader on the stage.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum StageAction {
+    /// Open the menu of a node, link or message.
+    OpenMenu(Target),
+    /// Click on the background: a message may be there.
+    Click(Point),
+    /// Cut the links that a line between two points crosses.
+    Cut(Point, Point),
+    /// Select a message by keyboard: so many after the selected one.
+    SelectFlight(i32),
+    /// Move the focus from a node or link to another of its kind, so many places on.
+    MoveFocus(Target, i32),
+}

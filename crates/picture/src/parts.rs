@@ -1,0 +1,83 @@
+//! The parts of a node's picture, explained to readers who point at them.
+
+use lab_core::explain::view::{Condition, NodeView, Role, StageView};
+
+use crate::geometry::{Layout, Point};
+use crate::node::{log_area, term_area};
+use crate::words;
+
+/// A part of a node's picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    /// The election timer around the disc.
+    Ring,
+    /// The tag with the term.
+    Term,
+    /// The end of the log.
+    Log,
+}
+
+/// The part at a point, and its node.
+pub fn part_at(layout: &Layout, view: &StageView, at: Point) -> Option<(u8, Part)> {
+    let r = layout.radius;
+    let nodes = view.nodes.iter().filter(|node| node.condition != Condition::Removed);
+    nodes.rev().find_map(|node| {
+        let centre = layout.node(node.id);
+        let from_centre = Point { x: at.x - centre.x, y: at.y - centre.y };
+        let part = if term_area(node.term, r).contains(from_centre) {
+            Part::Term
+        } else if !node.log.is_empty() && log_area(node.log.len(), r).contains(from_centre) {
+            Part::Log
+        } else if (r * 1.06..r * 1.3).contains(&centre.distance(at)) {
+            Part::Ring
+        } else {
+            return None;
+        };
+        Some((node.id, part))
+    })
+}
+
+/// What a part means for this node.
+pub fn explain(node: &NodeView, part: Part) -> String {
+    let name = words::node(node.id);
+    match part {
+        Part::Ring if node.role == Role::Leader => {
+            format!("{name} leads, so it has no election timer. It sends heartbeats instead.")
+        }
+        Part::Ring => format!(
+            "{name}’s election timer. Each heartbeat from the leader resets it. If it runs out, \
+             {name} asks for votes."
+        ),
+        Part::Term => format!(
+            "{name} is in term {}. Each election starts a new term, with its own colour.",
+            node.term
+        ),
+        Part::Log => format!(
+            "The end of {name}’s log, one square per entry, with the term it was written in. \
+             Filled: committed, and safe. Dashed: not yet safe. Empty: missing here."
+        ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lab_core::session::{Opening, Session};
+
+    use super::*;
+    use crate::geometry::Size;
+
+    #[test]
+    fn finds_the_part_under_the_pointer() {
+        let setup = "until leader\nadvance 1s".to_owned();
+        let view = Session::new(Opening { setup, ..Opening::default() }).unwrap().stage();
+        let layout = Layout::of(&view, Size { width: 900.0, height: 480.0 });
+        let (r, centre) = (layout.radius, layout.node(2));
+        let part = |x: f64, y: f64| {
+            part_at(&layout, &view, Point { x: centre.x + x * r, y: centre.y + y * r })
+        };
+        assert_eq!(part(0.0, 0.0), None, "the disc opens a menu");
+        assert_eq!(part(-1.17, 0.0), Some((2, Part::Ring)));
+        assert_eq!(part(0.86, -0.86), Some((2, Part::Term)));
+        assert_eq!(part(0.0, 1.6), Some((2, Part::Log)));
+    }
+}
