@@ -2,28 +2,26 @@
 //!
 //! It contains no components and no browser calls. [`crate::app::App`] owns the only instance.
 
-pub(crate) mod example;
+mod example;
 pub(crate) mod feed;
+mod memory;
+mod panels;
 mod playback;
+mod playing;
 pub(crate) mod solution;
 
 use std::rc::Rc;
-use std::sync::Arc;
 
 use lab_core::clock::{Clock, Driver, EVENTS_PER_CHECK};
-use lab_core::explain::view::{FeedItem, GoalView, StageView};
+use lab_core::explain::view::{GoalView, StageView};
 use lab_core::link::{LinkError, Shared};
-use lab_core::session::{Issued, Progress, Session};
-use script::Paste;
+use lab_core::session::{Issued, Pasting, Progress, Session};
 
-use self::playback::Played;
-use crate::panels::{Explanation, PanelContent, PanelData, PanelOptions, Tab};
-use crate::session_controller::example::Example;
-use crate::session_controller::solution::Solution;
+use self::memory::MemoryGuard;
+use self::playback::Playback;
+use crate::panels::{PanelData, PanelOptions};
 use crate::transport::TimelineData;
 
-/// Width of the timeline on a usual screen.
-const PIXELS: u64 = 500;
 /// Milliseconds of a frame spent on simulating. The rest is for drawing and input.
 const WORK_MS: f64 = 8.0;
 /// Bytes of a text from which on it is read in parts.
@@ -36,20 +34,8 @@ const SEARCH_MAX: u32 = 200_000;
 const PANEL_MS: f64 = 120.0;
 /// Milliseconds between saves of a running session.
 const SAVE_MS: f64 = 4_000.0;
-/// Milliseconds between announcements to screen readers while time runs.
-const ANNOUNCE_MS: f64 = 2_000.0;
-/// Bytes of memory from which on the session keeps fewer moments to go back to, and after which
-/// growth it does so again.
-const MEMORY_SCARCE: u64 = 1 << 30;
-const MEMORY_STEP: u64 = 1 << 28;
-/// Bytes of memory at which time stops for good. A program of this kind can have 4 GiB.
-const MEMORY_FULL: u64 = 3 << 30;
 /// Maximum number of recorded lines that are saved in the browser, which has room for some 5 MB.
 const LINES_MAX: usize = 100_000;
-/// Maximum number of lines that the terminal knows: for its screen, its history and for copying.
-const TERMINAL_MAX: usize = 2_000;
-/// Maximum number of waiting lines that are read. A paste can have many thousands.
-const WAITING_MAX: usize = 100;
 /// Events of a saved session replayed before it is first drawn: too few to notice.
 const REPLAY_AT_ONCE: u32 = 20_000;
 
@@ -91,23 +77,14 @@ pub(crate) struct SessionController {
     /// The diagnosis for screen readers.
     pub(crate) announcement: String,
     announce_due_ms: f64,
-    /// The example of the lesson that the reader is typing.
-    example: Option<Example>,
-    /// The lesson's solution or an example of its text, while it is played.
-    solution: Option<Solution>,
-    played: Option<Played>,
+    playback: Playback,
     /// The last terminal entry of the set-up, if the reader should not see those lines.
     hidden_until: Option<u64>,
     /// The goal whose own cluster this is.
     pub(crate) case: Option<String>,
-    /// The event at which time stops, while the reader watches how an opened moment came about.
-    stops_at: Option<u64>,
-    /// Bytes of memory at which the session keeps fewer moments next.
-    scarce_at: u64,
-    /// Whether there is no memory left for more events.
-    is_full: bool,
     /// A long text from the terminal that is still being read.
-    paste: Option<Paste>,
+    paste: Option<Pasting>,
+    memory: MemoryGuard,
     /// A session that was loaded and is still being replayed.
     loading: Option<(&'static str, Shared)>,
 }
@@ -147,38 +124,13 @@ impl SessionController {
             save_due_ms: SAVE_MS,
             save_wanted: false,
             announce_due_ms: 0.0,
-            example: None,
-            solution: None,
-            played: None,
+            playback: Playback::default(),
             hidden_until: None,
             case: None,
-            stops_at: None,
-            scarce_at: MEMORY_SCARCE,
-            is_full: false,
+            memory: MemoryGuard::new(),
             paste: None,
             loading: None,
         }
-    }
-
-    /// Leaves the lines of the set-up out of the terminal: the reader did not type them.
-    pub(crate) fn hide_setup(&mut self) {
-        if self.session.setup_end() == 0 {
-            // A new cluster has replaced the one of the set-up.
-            return;
-        }
-        let lines = self.session.terminal().iter().zip(self.session.setup_lines());
-        // In a saved session, lines have their event in front.
-        let set_up = lines.take_while(|(entry, line)| entry.source.ends_with(line.as_str()));
-        // A saved session lacks the lines before the last new cluster of its set-up.
-        let end = self.session.setup_end();
-        let restored = self.session.terminal().iter().take_while(|entry| entry.seq < end).last();
-        self.hidden_until = set_up.map(|(entry, _)| entry).chain(restored).map(|it| it.id).max();
-        self.refresh_panels();
-    }
-
-    /// Whether the reader has given any line, as the terminal tells.
-    pub(crate) fn has_lines(&self) -> bool {
-        !self.panels.terminal.is_empty()
     }
 
     /// Number of lines that the reader needed for the goal of an own cluster, once it is reached.
@@ -197,30 +149,26 @@ impl SessionController {
 
     /// Whether time runs: the reader started it, or a command needs it.
     pub(crate) fn is_running(&self) -> bool {
-        (self.clock.playing || self.is_awaited()) && !self.is_full
+        (self.clock.playing || self.is_awaited()) && !self.memory.is_full
     }
 
     /// Whether the reader waits for something that needs time: a command, a solution or a replay.
     pub(crate) fn is_awaited(&self) -> bool {
         self.session.is_arriving()
             || self.paste.is_some()
-            || ((self.session.needs_time() || self.solution.is_some()) && !self.held)
+            || ((self.session.needs_time() || self.playback.is_playing()) && !self.held)
     }
 
     /// Makes room when the program has taken this much memory, and stops time before none is left.
     /// Returns whether it has just stopped.
     pub(crate) fn mind_memory(&mut self, bytes: u64) -> bool {
-        if bytes >= self.scarce_at {
-            self.session.keep_fewer_moments();
-            self.scarce_at = bytes + MEMORY_STEP;
-        }
-        bytes >= MEMORY_FULL && !std::mem::replace(&mut self.is_full, true)
+        self.memory.check(bytes, &mut self.session)
     }
 
     /// Whether a command of the terminal is running.
     pub(crate) fn is_busy(&self) -> bool {
         self.stage.violation.is_none()
-            && (self.solution.is_some()
+            && (self.playback.is_playing()
                 || self.paste.is_some()
                 || self.session.terminal_is_busy()
                 // Behind a command of another client.
@@ -261,11 +209,11 @@ impl SessionController {
             return redraw;
         }
         let before = self.session.seq();
-        let driver = if self.solution.is_some() { Driver::Playback } else { Driver::Reader };
+        let driver = if self.playback.is_playing() { Driver::Playback } else { Driver::Reader };
         let start = real_ms();
         let has_time = || real_ms() - start <= WORK_MS;
         let progress = self.clock.frame(&mut self.session, elapsed_ms, driver, &has_time);
-        if let Some(event) = self.stops_at.filter(|event| self.session.seq() >= *event) {
+        if let Some(event) = self.playback.stop_due(self.session.seq()) {
             self.seek(event);
             return Redraw::Components;
         }
@@ -285,7 +233,7 @@ impl SessionController {
         if nothing_happened && !(self.panels_are_behind && panels_are_due) {
             return Redraw::Canvas;
         }
-        self.stage = Rc::new(self.session.picture());
+        self.stage = Rc::new(self.session.views().picture());
         self.panels_are_behind = !panels_are_due;
         if panels_are_due {
             self.refresh_panels();
@@ -295,7 +243,7 @@ impl SessionController {
 
     /// Starts or pauses time.
     pub(crate) fn play(&mut self, playing: bool) {
-        self.example = None;
+        self.playback.leave_example();
         self.clock.playing = playing && self.stage.violation.is_none();
         self.held = !playing;
         self.refresh();
@@ -358,7 +306,7 @@ impl SessionController {
 
     /// Runs lines now, as a click does. Errors are shown in the terminal.
     pub(crate) fn run(&mut self, lines: &str) {
-        self.stop_playback();
+        self.playback.stop();
         let before = self.session.seq();
         if self.session.act(lines) != Ok(Issued::AtOnce) {
             self.held = false;
@@ -373,14 +321,14 @@ impl SessionController {
     /// Submits text typed in the terminal; it waits for the running command. Errors are shown
     /// there.
     pub(crate) fn submit(&mut self, text: String) {
-        self.stop_playback();
+        self.playback.stop();
         // What was given before comes first.
         while self.read_paste(usize::MAX) {}
         let is_long = text.len() > LONG_PASTE;
-        if let Some(example) = self.example.as_mut().filter(|_| !is_long) {
-            example.typed(&text);
+        if !is_long {
+            self.playback.note_typed(&text);
         }
-        self.paste = Some(self.session.paste(text));
+        self.paste = Some(Pasting::new(&self.session, text));
         if is_long {
             // Each frame reads a part of it.
             return;
@@ -393,7 +341,7 @@ impl SessionController {
     /// Reads up to `most` more lines of a long text. Returns whether there is more to read.
     fn read_paste(&mut self, most: usize) -> bool {
         let Some(paste) = &mut self.paste else { return false };
-        if self.session.read_on(paste, most) == Ok(Progress::Pending) {
+        if paste.read_on(&mut self.session, most) == Ok(Progress::Pending) {
             return true;
         }
         self.paste = None;
@@ -403,9 +351,9 @@ impl SessionController {
 
     /// Interrupts the running command (Ctrl-C).
     pub(crate) fn interrupt(&mut self) {
-        self.stop_playback();
+        self.playback.stop();
         if let Some(mut paste) = self.paste.take() {
-            self.session.discard(&mut paste);
+            paste.discard(&mut self.session);
         }
         self.session.interrupt();
         self.refresh();
@@ -497,110 +445,24 @@ impl SessionController {
         std::mem::take(&mut self.save_wanted)
     }
 
-    // Panels
-
-    /// Opens a panel and reads its content, which is updated from then on.
-    pub(crate) fn open_panel(&mut self, tab: Option<Tab>) {
-        if self.panels.open.as_ref().map(PanelContent::tab) == tab {
-            return;
-        }
-        self.panels.explanation = None;
-        self.panels.options = self.panels.options.for_new_panel();
-        self.panels.open = tab.map(|tab| self.read_panel(tab));
-    }
-
-    /// Changes what the open panel shows.
-    pub(crate) fn set_panel_options(&mut self, options: PanelOptions) {
-        self.panels.options = options;
-        self.refresh_open_panel();
-    }
-
-    /// Finds the causes of an event for the Events panel. That replays a part of the run, so it is
-    /// done once and not at every update.
-    pub(crate) fn explain(&mut self, event: Option<Arc<FeedItem>>) {
-        self.panels.explanation = event.map(|event| {
-            let causes = Rc::new(self.session.why(event.seq));
-            Explanation { event, causes }
-        });
-    }
-
-    fn read_panel(&self, tab: Tab) -> PanelContent {
-        PanelContent::read(tab, &self.panels.options, &self.session)
-    }
-
-    /// Updates the open panel, and keeps the old data if nothing changed in it.
-    fn refresh_open_panel(&mut self) {
-        if let Some(open) = &self.panels.open {
-            let content = self.read_panel(open.tab());
-            if content != *open {
-                self.panels.open = Some(content);
-            }
-        }
-    }
-
     /// Updates everything after a jump in time.
     fn show_new_moment(&mut self) {
-        self.stop_playback();
+        self.playback.stop();
         self.held = true;
         self.clock.set(self.session.now_micros());
         self.refresh();
     }
 
     fn refresh(&mut self) {
-        self.stage = Rc::new(self.session.picture());
+        self.stage = Rc::new(self.session.views().picture());
         self.refresh_panels();
         self.save_wanted = true;
-    }
-
-    fn refresh_panels(&mut self) {
-        self.panels_due_ms = PANEL_MS;
-        self.panels_are_behind = false;
-        self.panels.stage = Rc::new(self.session.stage());
-        self.panels.end = self.session.end();
-        let may_announce = self.announce_due_ms <= 0.0 || !self.is_running();
-        if may_announce
-            && let sentence = self.stage.diagnosis.to_string()
-            && self.announcement != sentence
-        {
-            self.announcement = sentence;
-            self.announce_due_ms = ANNOUNCE_MS;
-        }
-        if !self.session.needs_time() {
-            self.clock.rest();
-        }
-        self.panels.feed = self.session.told_in_all().into();
-        let (drawn, end) = (self.timeline.end, self.panels.end);
-        // While time runs, a longer timeline is drawn anew only if the difference can be seen.
-        if !self.is_running() || end < drawn || end - drawn > drawn / PIXELS {
-            self.timeline.feed = self.panels.feed.clone();
-            self.timeline.end = end;
-        }
-        self.timeline.other = self.session.other_future();
-        let (hidden, terminal) = (self.hidden_until, self.session.terminal());
-        self.panels.terminal_earlier = terminal.len().saturating_sub(TERMINAL_MAX);
-        let lines = terminal.since(self.panels.terminal_earlier);
-        let lines = lines.filter(|it| Some(it.id) > hidden);
-        replace_if_changed(&mut self.panels.terminal, lines);
-        let waiting: Vec<String> = self.session.waiting().take(WAITING_MAX).collect();
-        replace_if_changed(&mut self.panels.waiting, waiting.iter());
-        self.panels.waiting_count = self.session.waiting_count();
-        self.refresh_open_panel();
-        self.goals = self.session.goals();
-    }
-}
-
-/// Keeps the old pointer if nothing changed, so that components compare quickly.
-fn replace_if_changed<'a, T: Clone + PartialEq + 'a>(
-    old: &mut Rc<Vec<T>>,
-    new: impl Iterator<Item = &'a T> + Clone,
-) {
-    if !old.iter().eq(new.clone()) {
-        *old = Rc::new(new.cloned().collect());
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::memory::{MEMORY_FULL, MEMORY_SCARCE};
     use super::*;
     use lab_core::session::Opening;
 
@@ -620,7 +482,6 @@ mod tests {
         let session = Session::new(Opening::sandbox()).expect("a set-up that ends");
         let mut controller = SessionController::new(session, true);
         assert!(!controller.mind_memory(MEMORY_SCARCE) && controller.is_running());
-        assert_eq!(controller.scarce_at, MEMORY_SCARCE + MEMORY_STEP);
         assert!(controller.mind_memory(MEMORY_FULL) && !controller.is_running());
         assert!(!controller.mind_memory(MEMORY_FULL), "it is told once");
     }

@@ -127,26 +127,27 @@ impl PanelContent {
                 KeyLayout::Table | KeyLayout::Documents => {
                     // The node may have belonged to a larger cluster than this one.
                     let node = options.key_node.filter(|id| *id <= session.cluster().node_count());
-                    session.store(node).map(Rc::new)
+                    session.views().store(node).map(Rc::new)
                 }
             }),
-            Tab::Logs => {
-                PanelContent::Logs(Rc::new(session.logs(options.log_start, options.log_columns)))
-            }
+            Tab::Logs => PanelContent::Logs(Rc::new(
+                session.views().logs(options.log_start, options.log_columns),
+            )),
             Tab::Events => PanelContent::Events,
             Tab::Messages => PanelContent::Messages,
             Tab::Clients => {
                 let max = options.requests_max + 1;
-                let requests = session.requests(max, options.only_unknown);
+                let requests = session.views().requests(max, options.only_unknown);
                 PanelContent::Clients(Rc::new(requests), Rc::new(session.writer()))
             }
             Tab::Charts => PanelContent::Charts,
             Tab::Node => {
                 // As above.
-                let detail = session.inspect(options.node).or_else(|| session.inspect(1));
+                let detail =
+                    session.views().inspect(options.node).or_else(|| session.views().inspect(1));
                 PanelContent::Node(detail.map(Rc::new))
             }
-            Tab::Settings => PanelContent::Settings(Rc::new(session.settings())),
+            Tab::Settings => PanelContent::Settings(Rc::new(session.views().settings())),
         }
     }
 

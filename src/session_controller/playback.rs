@@ -1,16 +1,12 @@
-//! Plays a lesson's solution, the examples of its text, and what led to an opened session.
+//! What the page plays for the reader: a solution, an example, or the way to an opened moment.
+//!
+//! It keeps the state and decides what comes next. It never changes the session.
 
-use std::sync::Arc;
+use super::example::Example;
+use super::solution::{Caption, Solution};
 
-use lab_core::clock::STORY;
-use lab_core::explain::view::{FeedItem, Mark};
-
-use super::{Redraw, SessionController};
-use crate::session_controller::example::Example;
-use crate::session_controller::solution::{Caption, Next, Solution};
-
-/// What was played from the text last.
-pub(super) struct Played {
+/// The lines that were played last.
+struct Played {
     lines: String,
     /// Number of undo steps that the session had before.
     depth: usize,
@@ -18,58 +14,41 @@ pub(super) struct Played {
     is_last: bool,
 }
 
-impl SessionController {
-    /// Resets the session and plays lines, each when the one before it ends: the same run as in
-    /// `lab lessons check`, at any speed.
-    pub(crate) fn play_solution(&mut self, lines: &[String]) {
-        let depth = self.session.undo_depth();
-        self.reset();
-        self.start(&lines.join("\n"), depth);
-    }
+/// State of the playback.
+#[derive(Default)]
+pub(super) struct Playback {
+    /// The lines that are being played.
+    pub(super) solution: Option<Solution>,
+    /// The example that the reader is typing.
+    example: Option<Example>,
+    played: Option<Played>,
+    /// The event at which time stops, while the reader watches what led to an opened moment.
+    stops_at: Option<u64>,
+}
 
-    /// Plays an example of the text from the start of the lesson. After its first lines have been
-    /// played, only the others follow.
-    pub(crate) fn play_example(&mut self, lines: &str) {
-        let before = self.played.take().filter(|played| played.is_last);
-        let rest = before.as_ref().and_then(|played| lines.strip_prefix(played.lines.as_str()));
-        let rest = rest.filter(|rest| rest.starts_with('\n'));
-        let depth = match (before.as_ref(), rest) {
-            (Some(played), Some(_)) => played.depth,
-            _ => self.session.undo_depth(),
-        };
-        if rest.is_none() {
-            self.reset();
-        }
-        self.start(rest.unwrap_or(lines), depth);
-        if let Some(played) = &mut self.played {
-            lines.clone_into(&mut played.lines);
-        }
-    }
-
-    /// Plays lines from this moment on. Single lines, as in hints, wait for each other.
-    pub(crate) fn play_from_here(&mut self, lines: &str) {
-        let is_single = |lines: &str| !lines.contains('\n');
-        let waits = is_single(lines) && self.played.as_ref().is_some_and(|it| is_single(&it.lines));
-        match self.solution.as_mut().filter(|_| waits) {
-            Some(solution) => {
-                solution.append(lines);
-                self.held = false;
-            }
-            None => self.start(lines, self.session.undo_depth()),
-        }
-    }
-
-    fn start(&mut self, lines: &str, depth: usize) {
-        // Time runs again if it ran before the reader began to type an example.
-        self.clock.playing |= self.example.take().is_some_and(|left| left.plays_after());
-        self.held = false;
-        self.solution = Some(Solution::new(lines));
+impl Playback {
+    /// Starts playing `rest`, the end of `lines`. Undo returns to `depth` undo steps.
+    pub(super) fn start(&mut self, lines: &str, rest: &str, depth: usize) {
+        self.solution = Some(Solution::new(rest));
         self.played = Some(Played { lines: lines.to_owned(), depth, is_last: true });
-        self.refresh();
     }
 
-    /// Stops what is played, because the reader does something else.
-    pub(super) fn stop_playback(&mut self) {
+    /// If `lines` continue what was just played: the new lines, and the undo depth before all.
+    pub(super) fn continuation<'a>(&self, lines: &'a str) -> Option<(&'a str, usize)> {
+        let played = self.played.as_ref().filter(|played| played.is_last)?;
+        let rest = lines.strip_prefix(played.lines.as_str())?;
+        rest.starts_with('\n').then_some((rest, played.depth))
+    }
+
+    /// Queues a single line behind another one that is still playing. Returns whether it did.
+    pub(super) fn append(&mut self, line: &str) -> bool {
+        let is_single = |lines: &str| !lines.contains('\n');
+        let waits = is_single(line) && self.played.as_ref().is_some_and(|it| is_single(&it.lines));
+        self.solution.as_mut().filter(|_| waits).map(|solution| solution.append(line)).is_some()
+    }
+
+    /// Stops playing, because the reader does something else.
+    pub(super) fn stop(&mut self) {
         self.solution = None;
         self.stops_at = None;
         if let Some(played) = &mut self.played {
@@ -77,109 +56,55 @@ impl SessionController {
         }
     }
 
-    /// Whether nothing was done since something was played. Then undo takes back all of it.
-    pub(crate) fn played_last(&self) -> bool {
+    pub(super) fn is_playing(&self) -> bool {
+        self.solution.is_some()
+    }
+
+    /// Whether the reader has done nothing since lines were played.
+    pub(super) fn was_last(&self) -> bool {
         self.played.as_ref().is_some_and(|played| played.is_last)
     }
 
-    /// Returns to what the reader had before something was played.
-    pub(crate) fn undo_played(&mut self) {
-        if let Some(played) = self.played.take() {
-            self.session.undo_to(played.depth);
-            self.show_new_moment();
-        }
-    }
-
-    /// Goes back to the start of the line that is played, or to the one before.
-    pub(crate) fn play_line_again(&mut self) {
-        if let Some(depth) = self.solution.as_mut().and_then(Solution::back) {
-            self.session.undo_to(depth);
-            self.clock.set(self.session.now_micros());
-            self.refresh();
-        }
+    /// Forgets what was played, and returns the undo depth before it.
+    pub(super) fn take_depth(&mut self) -> Option<usize> {
+        self.played.take().map(|played| played.depth)
     }
 
     /// The line that is played, or comes next.
-    pub(crate) fn caption(&self) -> Option<&Caption> {
+    pub(super) fn caption(&self) -> Option<&Caption> {
         self.solution.as_ref().and_then(Solution::caption)
     }
 
-    /// Runs the next line of the solution when the one before it has ended. Time stands still while
-    /// its caption is read; then this returns what to draw.
-    pub(super) fn continue_solution(&mut self, elapsed_ms: f64) -> Option<Redraw> {
-        while !self.session.needs_time()
-            && let Some(solution) = &mut self.solution
-        {
-            let caption = solution.caption().cloned();
-            let depth = self.session.undo_depth();
-            let answer = self.session.terminal().last().map_or("", |entry| {
-                let printed = if entry.stderr.is_empty() { &entry.stdout } else { &entry.stderr };
-                printed.lines().next().unwrap_or_default()
-            });
-            match solution.next(elapsed_ms, self.clock.is_readable(), answer, depth) {
-                // While the reader reads, everything shows the same moment.
-                Next::Wait if self.panels_are_behind => {
-                    self.refresh();
-                    return Some(Redraw::Components);
-                }
-                Next::Wait if solution.caption() == caption.as_ref() => {
-                    return Some(Redraw::Canvas);
-                }
-                Next::Wait => return Some(Redraw::Components),
-                Next::Run(line) => {
-                    // Errors are shown in the terminal.
-                    let _ = self.session.typed(&line);
-                }
-                Next::End => self.solution = None,
-            }
-            self.refresh();
-        }
-        None
+    /// Makes time stop at an event.
+    pub(super) fn stop_at(&mut self, event: u64) {
+        self.stops_at = Some(event);
     }
 
-    /// Prepares the session for an example that the reader is about to type: it is reset and
-    /// paused, so that the answers are those of the text. Afterwards time runs again if it ran
-    /// before.
-    pub(crate) fn start_example(&mut self, lines: &str) {
-        let plays = self.example.take().map_or(self.clock.playing, |left| left.plays_after());
-        let depth = self.session.undo_depth();
-        self.reset();
-        self.play(false);
-        self.example = Some(Example::new(lines, plays));
+    /// The event to stop at, once the session has reached it.
+    pub(super) fn stop_due(&self, now: u64) -> Option<u64> {
+        self.stops_at.filter(|event| now >= *event)
+    }
+
+    /// Starts following an example that the reader types. Undo returns to `depth` undo steps.
+    pub(super) fn follow_example(&mut self, example: Example, depth: usize) {
+        self.example = Some(example);
         self.played = Some(Played { lines: String::new(), depth, is_last: false });
     }
 
-    /// The next line of the example that the reader is typing.
-    pub(crate) fn line_to_type(&self) -> Option<&str> {
-        self.example.as_ref().and_then(Example::next_line)
+    /// The example that the reader is typing.
+    pub(super) fn example(&self) -> Option<&Example> {
+        self.example.as_ref()
     }
 
-    /// Starts time again when the example is over and its last command has ended.
-    pub(super) fn resume_after_example(&mut self) {
-        let is_over = self.example.as_ref().is_some_and(Example::is_over);
-        if is_over
-            && !self.session.needs_time()
-            && let Some(example) = self.example.take()
-            && example.plays_after()
-        {
-            self.play(true);
+    /// Notes text that the reader typed.
+    pub(super) fn note_typed(&mut self, text: &str) {
+        if let Some(example) = &mut self.example {
+            example.typed(text);
         }
     }
 
-    /// Plays from a second before the last fault up to the current event, and stops there.
-    pub(crate) fn watch_last_fault(&mut self) {
-        let now = self.session.seq();
-        let feed: Vec<&Arc<FeedItem>> =
-            self.session.told().take_while(|item| item.seq <= now).collect();
-        let fault = feed.iter().rposition(|item| item.mark == Mark::Fault);
-        let start = fault.and_then(|place| feed.get(..=place)).map_or(0, |before| {
-            let from = before.last().map_or(0, |fault| fault.at_micros.saturating_sub(1_000_000));
-            let mut earlier = before.iter().rev().skip(1);
-            earlier.find(|item| item.at_micros <= from).map_or(0, |item| item.seq)
-        });
-        self.seek(start);
-        self.clock.speed = STORY;
-        self.play(true);
-        self.stops_at = Some(now);
+    /// Stops following the example, if there is one. Returns whether time ran before it.
+    pub(super) fn leave_example(&mut self) -> Option<bool> {
+        self.example.take().map(|example| example.plays_after())
     }
 }

@@ -152,7 +152,9 @@ impl Catalogue {
         // The marks would end up in commands that readers copy.
         bundle.set_use_isolating(false);
         bundle.set_formatter(Some(|value, _| match value {
-            FluentValue::Number(number) if number.options.use_grouping => Some(grouped(number)),
+            FluentValue::Number(number) if number.options.minimum_integer_digits.is_some() => {
+                Some(grouped(number))
+            }
             _ => None,
         }));
         bundle.add_resource_overriding(resource);
@@ -160,13 +162,13 @@ impl Catalogue {
     }
 
     fn format(&self, id: &str, args: &[(&str, Arg)]) -> String {
-        let number = |value: f64, use_grouping| {
-            let options = FluentNumberOptions { use_grouping, ..FluentNumberOptions::default() };
-            FluentValue::Number(FluentNumber::new(value, options))
-        };
+        // A variant such as `[0]` matches only a number with the default options.
+        let long_count =
+            FluentNumberOptions { minimum_integer_digits: Some(4), ..Default::default() };
         let value = |arg: &Arg| match arg {
-            Arg::Number(value) => number(*value as f64, false),
-            Arg::Count(count) => number(*count as f64, true),
+            Arg::Number(value) => FluentValue::from(*value),
+            Arg::Count(count @ ..1_000) => FluentValue::from(*count),
+            Arg::Count(count) => FluentNumber::new(*count as f64, long_count.clone()).into(),
             Arg::Text(text) => text.clone().into(),
             Arg::Message(message) => self.format(message.id, &message.args).into(),
         };

@@ -381,7 +381,7 @@ mod tests {
     fn view(setup: &str) -> SettingsView {
         let setup = setup.to_owned();
         let opening = Opening { nodes: 3, seed: 1, setup, ..Opening::default() };
-        Session::new(opening).expect("a good script").settings()
+        Session::new(opening).expect("a good script").views().settings()
     }
 
     fn dial<'a>(view: &'a SettingsView, name: &str) -> &'a DialView {
@@ -467,13 +467,13 @@ mod tests {
             let opening =
                 Opening { nodes: 3, seed: 1, setup: setup.to_owned(), ..Opening::default() };
             let mut session = Session::new(opening).expect("a good script");
-            let changed = session.settings();
+            let changed = session.views().settings();
             assert_ne!(changed.reset, "", "{setup}");
             session.apply(&changed.reset).expect("lines of the language");
             let failed =
                 session.terminal().iter().filter(|entry| entry.exit.is_some_and(|exit| exit != 0));
             assert_eq!(failed.count(), 0, "{setup}: {:?}", session.terminal());
-            assert_eq!(session.settings().reset, "", "{setup}");
+            assert_eq!(session.views().settings().reset, "", "{setup}");
         }
     }
 }

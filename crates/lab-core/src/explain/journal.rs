@@ -376,7 +376,7 @@ mod tests {
     fn log(setup: &str, node: u8) -> String {
         let setup = setup.to_owned();
         let session = Session::new(Opening { setup, ..Opening::default() }).expect("a good set-up");
-        session.log(node).map(|line| format!("{line}\n")).collect()
+        session.views().log(node).map(|line| format!("{line}\n")).collect()
     }
 
     #[test]

@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn shows_any_window_of_the_logs() {
         let mut session = session("until leader\netcdctl put name john\nadvance 1s");
-        let logs = session.logs(None, 20);
+        let logs = session.views().logs(None, 20);
         assert_eq!((logs.first, logs.last, logs.newest), (1, 2, 2));
         for row in &logs.rows {
             let cells: Vec<_> = row.cells.iter().flatten().collect();
@@ -191,15 +191,15 @@ mod tests {
                 session.step();
             }
         }
-        let newest = session.logs(None, 20);
+        let newest = session.views().logs(None, 20);
         assert_eq!((newest.last, newest.rows[0].cells.len()), (newest.newest, 20));
-        let window = session.logs(Some(3), 20);
+        let window = session.views().logs(Some(3), 20);
         assert_eq!((window.first, window.last), (3, 22));
         assert_eq!(
             window.rows[0].cells[0].as_ref().map(|cell| cell.text.as_str()),
             Some("put k0 v")
         );
-        assert_eq!(session.logs(Some(9_999), 20).first, newest.first);
+        assert_eq!(session.views().logs(Some(9_999), 20).first, newest.first);
     }
 
     #[test]
@@ -211,12 +211,12 @@ mod tests {
         let script =
             format!("set snapshot-count 5\nnodes 3\nuntil leader\n{}advance 1s", puts(12, ""));
         let compacted = session(&script);
-        let row = &compacted.logs(Some(1), 20).rows[0];
+        let row = &compacted.views().logs(Some(1), 20).rows[0];
         assert!(row.compacted > 0, "{row:?}");
         let script = "until leader\ntransfer n1\nuntil leader is n1\npartition n1 | n2 n3\n\
                       etcdctl --endpoints=n1 --command-timeout=200ms put a 1\nuntil leader is n2 or leader is n3\n\
                       etcdctl --endpoints=n2 put a 2";
-        let logs = session(script).logs(None, 20);
+        let logs = session(script).views().logs(None, 20);
         let conflicts = |node: usize| -> Vec<u64> {
             let cells = logs.rows[node].cells.iter().flatten();
             cells.filter(|cell| cell.conflicts).map(|cell| cell.index).collect()

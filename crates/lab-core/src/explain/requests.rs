@@ -212,7 +212,7 @@ mod tests {
     fn a_watch_from_a_compacted_revision_has_failed() {
         let script = "until leader\nrepeat 3 etcdctl put a 1\netcdctl compaction 4\n\
                       etcdctl watch a --rev=2";
-        let watch = session(script).requests(1, false).remove(0);
+        let watch = session(script).views().requests(1, false).remove(0);
         assert_eq!((watch.knows, watch.answer.as_str()), (Knows::Failed, "compacted"));
     }
 
@@ -220,7 +220,7 @@ mod tests {
     fn lists_requests_with_their_outcomes() {
         let script = "until leader\netcdctl put a 1\nclient b etcdctl get a\n\
                       etcdctl --endpoints=n3 get a --rev=99\netcdctl put c 3 &";
-        let requests = session(script).requests(10, false);
+        let requests = session(script).views().requests(10, false);
         let seen: Vec<_> = requests
             .iter()
             .map(|view| (view.client.as_str(), view.request.as_str(), view.knows))
@@ -236,14 +236,14 @@ mod tests {
         let (seq, at) = put.ended.expect("it has ended");
         assert!(seq > put.seq && at > put.at_micros);
         assert_eq!((put.revision, requests[0].ended), (Some(2), None));
-        assert_eq!(session(script).requests(2, false).len(), 2);
+        assert_eq!(session(script).views().requests(2, false).len(), 2);
     }
 
     #[test]
     fn names_the_node_and_the_value_of_a_request() {
         let script = "until leader\netcdctl put a 1\netcdctl get a\netcdctl get b\nisolate n3\n\
                       etcdctl --endpoints=n3 put a 2";
-        let requests = session(script).requests(10, false);
+        let requests = session(script).views().requests(10, false);
         let seen: Vec<_> = requests.iter().map(|view| (view.node, view.answer.as_str())).collect();
         let timeout = "context deadline exceeded";
         let expected =
@@ -256,7 +256,7 @@ mod tests {
         let cut = "until leader\ntransfer n1\nuntil leader is n1\npartition n1 | n2 n3\n\
                    etcdctl --endpoints=n1 --command-timeout=200ms put a 1\n";
         let fate = |script: &str| {
-            let unknown = session(script).requests(10, true);
+            let unknown = session(script).views().requests(10, true);
             assert_eq!(unknown.len(), 1, "{script}");
             unknown[0].seen.clone()
         };

@@ -18,6 +18,7 @@ mod live;
 mod process;
 mod proof;
 mod queue;
+mod reached;
 mod rounds;
 mod running;
 mod saved;
@@ -28,9 +29,9 @@ pub mod terminal;
 mod timeline;
 mod travel;
 mod typed;
+mod views;
 mod why;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use script::predicate::Predicate;
@@ -42,22 +43,20 @@ pub use self::proof::{Proof, ProofError};
 pub use self::queue::Given;
 pub use self::setup::Setup;
 pub use self::travel::OtherFuture;
+pub use self::typed::Pasting;
+pub use self::views::Views;
 
 use self::checkpoints::Checkpoints;
 use self::discarded::Discarded;
 use self::live::{Live, Trace};
 use self::queue::Batch;
+use self::reached::{Reached, ReachedBy};
 use self::timeline::{Moment, Recorded, Timeline};
 use self::travel::{Branch, Past};
-use crate::explain::dials::SettingsView;
-use crate::explain::inspect::NodeDetail;
 use crate::explain::journal::LogLine;
 use crate::explain::pace::{Happening, happening};
 use crate::explain::stage::Stores;
-use crate::explain::view::{
-    FeedItem, FlightView, GoalView, LogsView, RequestView, StageView, StoreView, TerminalEntry,
-    TimerView,
-};
+use crate::explain::view::{FeedItem, GoalView, StageView, TerminalEntry};
 use crate::lesson::GoalData;
 
 /// Initial state of a session.
@@ -157,12 +156,7 @@ pub struct Session {
     restore_target: Option<Moment>,
     /// Predicates that depend on the past, and must observe every event.
     standing: Vec<Predicate>,
-    /// Reached goals, which time travel does not reset.
-    reached: BTreeMap<String, u64>,
-    /// Goals that came with a link or file. They are shown only with that session.
-    borrowed: BTreeMap<String, u64>,
-    /// The latest run that reached each goal.
-    proofs: BTreeMap<String, Proof>,
+    reached: Reached,
     undo: Vec<Past>,
     /// Number of undo steps that were dropped because there were too many.
     undo_forgotten: usize,
@@ -497,11 +491,10 @@ impl Session {
     fn note_goals(&mut self) {
         for (id, seq) in self.live.newly_reached() {
             let is_own = self.timeline.is_own(seq);
-            if is_own && self.proofs.get(&id).is_none_or(|proof| proof.event != seq) {
-                self.proofs.insert(id.clone(), self.proof(seq));
+            if is_own && self.reached.proofs.get(&id).is_none_or(|proof| proof.event != seq) {
+                self.reached.proofs.insert(id.clone(), self.proof(seq));
             }
-            let goals = if is_own { &mut self.reached } else { &mut self.borrowed };
-            goals.entry(id).or_insert(seq);
+            self.reached.note(id, seq, if is_own { ReachedBy::Reader } else { ReachedBy::Link });
         }
     }
 
@@ -533,12 +526,12 @@ impl Session {
 
     /// View of the whole cluster.
     pub fn stage(&self) -> StageView {
-        self.view(Stores::Listed)
+        self.views().view(Stores::Listed)
     }
 
-    /// View of the cluster without the keys of its stores, for the diagram.
-    pub fn picture(&self) -> StageView {
-        self.view(Stores::LeftOut)
+    /// Views of this moment for the picture and the panels.
+    pub fn views(&self) -> Views<'_> {
+        Views { live: &self.live }
     }
 
     /// What a viewer wants to follow at this moment.
@@ -547,62 +540,9 @@ impl Session {
         happening(&self.live.cluster, &self.live.calls, feed)
     }
 
-    fn view(&self, stores: Stores) -> StageView {
-        let asked = self.live.asked.iter().map(|(name, asked)| (name.as_str(), asked));
-        let live = &self.live;
-        let mut view = crate::explain::stage::stage(&live.cluster, &live.narrator, asked, stores);
-        for client in &mut view.clients {
-            client.paused = live.paused.iter().any(|paused| paused.as_str() == client.name);
-        }
-        view
-    }
-
-    /// Details of a node; `None` if it does not exist.
-    pub fn inspect(&self, node: u8) -> Option<NodeDetail> {
-        let detail = crate::explain::inspect::inspect(&self.live.cluster, node)?;
-        let log = self.log(node).map(ToString::to_string).collect();
-        Some(NodeDetail { log, ..detail })
-    }
-
-    /// The last lines of a node's own log, as etcd writes them, the oldest first.
-    pub fn log(&self, node: u8) -> impl Iterator<Item = &LogLine> {
-        self.live.journal.of(node)
-    }
-
-    /// All settings, with warnings.
-    pub fn settings(&self) -> SettingsView {
-        crate::explain::dials::settings(&self.live.cluster)
-    }
-
-    /// Messages in flight.
-    pub fn flights(&self) -> Vec<FlightView> {
-        crate::explain::stage::flights(&self.live.cluster)
-    }
-
-    /// Election timers of all nodes that have one.
-    pub fn timers(&self) -> Vec<(u8, TimerView)> {
-        crate::explain::stage::timers(&self.live.cluster)
-    }
-
     /// The feed, newest last.
     pub fn feed(&self) -> &Chunks<Arc<FeedItem>> {
         &self.live.feed
-    }
-
-    /// A window of the logs that starts at `from`, or their end.
-    pub fn logs(&self, from: Option<u64>, columns: u64) -> LogsView {
-        crate::explain::logs::logs(&self.live.cluster, from, columns)
-    }
-
-    /// The store of a node, or the newest store of any running node.
-    pub fn store(&self, node: Option<u8>) -> Option<StoreView> {
-        crate::explain::stage::store(&self.live.cluster, node)
-    }
-
-    /// Requests of clients, newest first, up to `most`. With `only_unknown`, only those with an
-    /// unknown outcome.
-    pub fn requests(&self, most: usize, only_unknown: bool) -> Vec<RequestView> {
-        crate::explain::requests::requests(&self.live.cluster, &self.live.calls, most, only_unknown)
     }
 
     /// Whether a foreground command reads typed lines. They are then given as `type …`.
@@ -617,8 +557,12 @@ impl Session {
 
     /// State of all goals.
     pub fn goals(&self) -> Vec<GoalView> {
-        let is_own = self.timeline.borrowed_until.is_none();
-        self.live.goals(&self.reached, (!is_own).then_some(&self.borrowed))
+        self.live.goals(self.reached.own(), self.reached.borrowed(self.author()))
+    }
+
+    /// Whose lines this timeline starts with.
+    fn author(&self) -> ReachedBy {
+        if self.timeline.borrowed_until.is_none() { ReachedBy::Reader } else { ReachedBy::Link }
     }
 
     /// Starts recording the trace for [`Session::take_trace`].

@@ -71,7 +71,7 @@ pub enum ProofError {
 impl Session {
     /// For each goal that the reader reached since the last reset, its ID and the latest such run.
     pub fn proofs(&self) -> impl Iterator<Item = (&str, &Proof)> {
-        self.proofs.iter().map(|(id, proof)| (id.as_str(), proof))
+        self.reached.proofs.iter().map(|(id, proof)| (id.as_str(), proof))
     }
 
     /// Replays a saved run under the rules of this session, which must be at the end of its set-up.
@@ -92,8 +92,8 @@ impl Session {
         if let Some(recorded) = own.find(|recorded| !could_be_typed(&self.opening, recorded)) {
             return Err(ProofError::Forbidden(bare(&recorded.line)));
         }
-        while !replay.proofs.contains_key(goal) && replay.arrive(1) == Progress::Pending {}
-        replay.proofs.remove(goal).ok_or(ProofError::NotReached)
+        while !replay.reached.proofs.contains_key(goal) && replay.arrive(1) == Progress::Pending {}
+        replay.reached.proofs.remove(goal).ok_or(ProofError::NotReached)
     }
 
     /// The run so far, for a goal that was reached at `event`.
@@ -181,7 +181,7 @@ mod tests {
         let mut session = start.clone();
         session.apply(lines).unwrap();
         session.advance_while_busy(u32::MAX);
-        session.proofs.remove("up").unwrap()
+        session.reached.proofs.remove("up").unwrap()
     }
 
     #[test]

@@ -23,10 +23,7 @@ impl Session {
     /// This session as a script, with the event of every line. [`Session::restore`] and `lab run`
     /// read it.
     pub fn saved(&self) -> String {
-        let is_own = self.timeline.borrowed_until.is_none();
-        let borrowed =
-            self.borrowed.iter().filter(|(id, _)| !is_own && !self.reached.contains_key(*id));
-        let reached = self.reached.iter().chain(borrowed).map(|(id, seq)| (id.clone(), *seq));
+        let reached = self.reached.to_save(self.author());
         let here = Moment { seq: self.seq(), issued: self.live.cursor };
         let at = self.restore_target.unwrap_or(here);
         let mut text = write_saved(&self.timeline, self.opening.interactive, at, reached);
@@ -99,8 +96,7 @@ impl Session {
         session.submit(saved.opening, Given::AsText);
         session.opening = opening;
         // Goals that are true of an empty cluster.
-        session.reached.clear();
-        session.proofs.clear();
+        session.reached.forget_own();
         session.undo.clear();
         session.prelude = Arc::default();
         session.timeline.recorded = saved.recorded.into();
@@ -108,11 +104,7 @@ impl Session {
         session.timeline.interactive_from = Some(saved.interactive_from);
         session.timeline.borrowed_until = saved.borrowed_until;
         // The page has already counted the goals that the reader reached in a borrowed session.
-        let is_own = saved.borrowed_until.is_none();
-        let goals = if is_own { &mut session.reached } else { &mut session.borrowed };
-        for (id, seq) in saved.reached {
-            goals.insert(id, seq);
-        }
+        session.reached.restore(saved.reached, session.author());
         let predicates: Vec<Predicate> = session
             .timeline
             .recorded
@@ -213,14 +205,12 @@ impl Session {
     pub fn load(&mut self, saved: &str) -> Result<(), ScriptError> {
         let mut loaded = Session::reopen(self.opening.clone(), saved)?;
         loaded.timeline.borrowed_until = Some(u64::MAX);
-        for (id, seq) in std::mem::take(&mut loaded.reached) {
-            loaded.borrowed.entry(id).or_insert(seq);
-        }
+        loaded.reached.lend();
         self.remember_for_undo("open another session");
         let undo = std::mem::take(&mut self.undo);
         let reached = std::mem::take(&mut self.reached);
         *self = Session { undo, undo_forgotten: self.undo_forgotten, ..loaded };
-        self.reached = reached;
+        self.reached.inherit(reached);
         Ok(())
     }
 }

@@ -1,6 +1,5 @@
 //! The set-up of a session: the lines that run before the reader starts.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use script::{Line, ScriptError, parse_script};
@@ -10,6 +9,7 @@ use super::checkpoints::Checkpoints;
 use super::discarded::Discarded;
 use super::live::Live;
 use super::queue::Given;
+use super::reached::Reached;
 use super::timeline::Timeline;
 use super::{Opening, Session, goals, says_nothing};
 
@@ -55,9 +55,7 @@ impl Setup {
             discarded: Discarded::default(),
             restore_target: None,
             standing: Vec::new(),
-            reached: BTreeMap::new(),
-            borrowed: BTreeMap::new(),
-            proofs: BTreeMap::new(),
+            reached: Reached::default(),
             undo: Vec::new(),
             undo_forgotten: 0,
             redo: Vec::new(),
@@ -91,8 +89,7 @@ impl Setup {
         }
         session.undo.clear();
         // A set-up that starts a new cluster has had its goals judged too early.
-        session.reached.clear();
-        session.proofs.clear();
+        session.reached.forget_own();
         session.timeline.setup_end = Some(session.seq());
         session.live.begin_goals();
         session.note_goals();

@@ -236,9 +236,7 @@ impl Session {
             undo.push(past);
             let (branch, undo_forgotten) = (self.branch + 1, self.undo_forgotten);
             *self = Session { undo, undo_forgotten, branch, ..fresh };
-            for (id, seq) in reached {
-                self.reached.entry(id).or_insert(seq);
-            }
+            self.reached.inherit(reached);
         }
     }
 }

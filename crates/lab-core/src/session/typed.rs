@@ -8,33 +8,27 @@ use super::{Given, Progress, Session};
 /// Maximum number of keys to offer.
 const KEYS_OFFERED: i64 = 50;
 
-impl Session {
-    /// Runs typed or pasted text: commands, with prompts and output if they were copied, and input
-    /// for a command that reads it, which is recorded as `type …`.
-    ///
-    /// # Errors
-    /// As [`Session::apply`].
-    pub fn typed(&mut self, text: &str) -> Result<(), ScriptError> {
-        let mut paste = self.paste(text.to_owned());
-        self.read_on(&mut paste, usize::MAX).map(|_| ())
-    }
+/// Typed or pasted text on its way into a session. A long text is read in parts, so that it can't
+/// freeze a page.
+pub struct Pasting(Paste);
 
-    /// Typed or pasted text, of which [`Session::read_on`] reads as much at a time as there is time
-    /// for.
-    pub fn paste(&self, mut text: String) -> Paste {
+impl Pasting {
+    /// Starts reading a text for this session.
+    pub fn new(session: &Session, mut text: String) -> Pasting {
         // A single line is often copied with its line feed.
         if text.find('\n').is_some_and(|feed| feed + 1 == text.len()) {
             text.pop();
         }
-        Paste::new(text, self.live.typed_input())
+        Pasting(Paste::new(text, session.live.typed_input()))
     }
 
-    /// Reads up to `most` more lines of a text, and runs all of them after the last one.
+    /// Reads up to `most` more lines, and runs all of them after the last one.
     ///
     /// # Errors
     /// As [`Session::apply`].
-    pub fn read_on(&mut self, paste: &mut Paste, most: usize) -> Result<Progress, ScriptError> {
-        self.discarded.free_some();
+    pub fn read_on(&mut self, session: &mut Session, most: usize) -> Result<Progress, ScriptError> {
+        session.discarded.free_some();
+        let paste = &mut self.0;
         let lines = match paste.read(most) {
             Ok(false) => return Ok(Progress::Pending),
             Ok(true) => {
@@ -43,22 +37,33 @@ impl Session {
             }
             Err(error) => Err(error),
         };
-        match lines.and_then(|lines| self.opening.allow(lines)) {
+        match lines.and_then(|lines| session.opening.allow(lines)) {
             Ok(lines) => {
-                self.submit(lines, Given::AsText);
+                session.submit(lines, Given::AsText);
                 Ok(Progress::Reached)
             }
             Err(error) => {
-                self.live.refuse(paste.text(), &error);
-                self.discard(paste);
+                session.live.refuse(paste.text(), &error);
+                self.discard(session);
                 Err(error)
             }
         }
     }
 
-    /// Discards the lines that were read of a text.
-    pub fn discard(&mut self, paste: &mut Paste) {
-        self.discarded.add(std::mem::take(&mut paste.lines));
+    /// Discards the lines that were read so far.
+    pub fn discard(&mut self, session: &mut Session) {
+        session.discarded.add(std::mem::take(&mut self.0.lines));
+    }
+}
+
+impl Session {
+    /// Runs typed or pasted text: commands, with prompts and output if they were copied, and input
+    /// for a command that reads it, which is recorded as `type …`.
+    ///
+    /// # Errors
+    /// As [`Session::apply`].
+    pub fn typed(&mut self, text: &str) -> Result<(), ScriptError> {
+        Pasting::new(self, text.to_owned()).read_on(self, usize::MAX).map(|_| ())
     }
 
     /// Completions of a line: commands, flags, and existing keys.
@@ -72,6 +77,7 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
+    use super::Pasting;
     use crate::explain::view::TerminalEntry;
     use crate::session::{Opening, Progress, Session};
 
@@ -97,17 +103,17 @@ mod tests {
         let text = "etcdctl put a 1\n".repeat(2_500);
         let (mut whole, mut parts) = (session("until leader"), session("until leader"));
         whole.typed(&text).expect("lines");
-        let mut paste = parts.paste(text.clone());
+        let mut paste = Pasting::new(&parts, text.clone());
         for _ in 0..2 {
-            assert_eq!(parts.read_on(&mut paste, 1_000), Ok(Progress::Pending));
+            assert_eq!(paste.read_on(&mut parts, 1_000), Ok(Progress::Pending));
             assert_eq!(parts.waiting_count(), 0);
         }
-        assert_eq!(parts.read_on(&mut paste, 1_000), Ok(Progress::Reached));
+        assert_eq!(paste.read_on(&mut parts, 1_000), Ok(Progress::Reached));
         assert_eq!(parts.waiting_count(), 2_499);
         assert_eq!(parts.saved_with_rest(), whole.saved_with_rest());
 
-        let mut paste = parts.paste(text + "teleport n1");
-        while let Ok(Progress::Pending) = parts.read_on(&mut paste, 1_000) {}
+        let mut paste = Pasting::new(&parts, text + "teleport n1");
+        while let Ok(Progress::Pending) = paste.read_on(&mut parts, 1_000) {}
         assert_eq!(parts.waiting_count(), 2_499);
         assert_eq!(last(&parts).source, "… line 2501 of 2501:\nteleport n1");
     }

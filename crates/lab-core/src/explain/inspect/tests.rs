@@ -28,7 +28,7 @@ fn describes_a_leader_and_a_follower() {
         "{LED_BY_N1}etcdctl put name john\netcdctl del name\netcdctl put city Oslo\nadvance 1s"
     );
     let session = session(3, &script);
-    let leader = session.inspect(1).expect("n1");
+    let leader = session.views().inspect(1).expect("n1");
     assert_eq!(leader.summary, "n1 leads term 2");
     assert_eq!(leader.nodes, [1, 2, 3]);
     for (group, name, value) in [
@@ -74,11 +74,11 @@ fn describes_a_leader_and_a_follower() {
         ]
     );
     assert_eq!(rows(&leader, "Store: 1 key"), ["city | Oslo | 4 | 1"]);
-    let follower = session.inspect(3).expect("n3");
+    let follower = session.views().inspect(3).expect("n3");
     assert_eq!(follower.summary, "n3 follows n1 in term 2");
     assert!(fact(&follower, "Timers", "election timer").contains(" left of 1."), "{follower:?}");
     assert!(!follower.tables.iter().any(|table| table.name.starts_with("Progress")));
-    assert_eq!(session.inspect(4), None);
+    assert_eq!(session.views().inspect(4), None);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn separates_memory_from_disk() {
         "{LED_BY_N1}set sync-latency 800ms\nclient b etcdctl put name john &\nadvance 20ms"
     );
     let mut session = session(3, &slow);
-    let leader = session.inspect(1).expect("n1");
+    let leader = session.views().inspect(1).expect("n1");
     assert_eq!(fact(&leader, "Disk", "durable index"), "2");
     assert_eq!(fact(&leader, "Disk", "not synced"), "entry 3");
     assert!(fact(&leader, "Disk", "writes under way").starts_with("1, the next is safe in 7"));
@@ -97,7 +97,7 @@ fn separates_memory_from_disk() {
     );
     assert_eq!(fact(&leader, "Waiting here", "writes proposed"), "1");
     session.apply("crash n1").expect("a line");
-    let down = session.inspect(1).expect("n1");
+    let down = session.views().inspect(1).expect("n1");
     assert_eq!(down.summary, "n1 is down");
     assert_eq!(fact(&down, "Disk", "hard state"), "term 2, vote n1, commit 2");
     assert_eq!(rows(&down, "Log").len(), 2);
@@ -110,12 +110,12 @@ fn describes_candidates_and_a_leader_without_quorum() {
         "{LED_BY_N1}set check-quorum off\npartition n1 n2 | n3 n4 n5\netcdctl --endpoints=n1 put name john &\nadvance 150ms"
     );
     let session = session(5, &cut);
-    let leader = session.inspect(1).expect("n1");
+    let leader = session.views().inspect(1).expect("n1");
     assert_eq!(fact(&leader, "Log", "commitIndex"), "2");
     assert_eq!(rows(&leader, "Progress")[1], "n2 | 3 | 4 | replicate | 0 | yes");
     assert_eq!(rows(&leader, "Progress")[3], "n4 | 2 | 4 | replicate | 1 | no");
     let alone = "isolate n3\nset pre-vote off\nuntil role n3 = candidate";
-    let candidate = self::session(3, alone).inspect(3).expect("n3");
+    let candidate = self::session(3, alone).views().inspect(3).expect("n3");
     assert_eq!(fact(&candidate, "Node", "votes"), "1 of 2: n3");
     assert_eq!(fact(&candidate, "Node", "leader"), "none known");
 }
@@ -129,12 +129,12 @@ fn describes_snapshots_and_member_changes() {
     );
     let session = session(3, &script);
     let id = session.stage().leader.expect("a leader");
-    let leader = session.inspect(id).expect("the leader");
+    let leader = session.views().inspect(id).expect("the leader");
     assert!(fact(&leader, "Log", "snapshot").starts_with("up to "), "{leader:?}");
     assert_ne!(fact(&leader, "Log", "first index"), "1");
     assert_eq!(fact(&leader, "Members", "learners"), "n4");
     assert!(rows(&leader, "Log")[0].contains("members | member add n4 --learner"), "{leader:?}");
-    let added = session.inspect(4).expect("n4");
+    let added = session.views().inspect(4).expect("n4");
     assert_eq!(added.summary, "n4 is not started");
     assert_eq!(fact(&added, "Node", "member"), "learner: has no vote");
 }
