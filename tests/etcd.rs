@@ -1,11 +1,11 @@
-//! The simulator's transcripts against those of real etcd.
+//! Compares the simulator's transcripts with recordings of real etcd.
 //!
-//! `tests/etcd/NAME.out` is what real etcd answered to `tests/etcd/NAME.lab` or
-//! `tests/scripts/NAME.lab` (`cargo xtask record-etcd`; its first line names the version). The
-//! simulator must print the same, but for the short list in `normalise.rs`. A script with a line
-//! `# not yet: WHAT` needs something that is not built: it must differ, and the test says so once it
-//! does not. A script with a line `# without 3.5.1: WHY` is recorded on the other releases only.
-//! `cargo test --test etcd -- --nocapture` shows how far each of those has come.
+//! `tests/etcd/NAME.out` is real etcd's output for `tests/etcd/NAME.lab` or
+//! `tests/scripts/NAME.lab`. `cargo xtask record-etcd` writes it, with the version in the first
+//! line. The simulator must print the same, except for the differences listed in `normalise.rs`. A
+//! script marked `# not yet: WHAT` needs a missing feature: the test fails once its output matches.
+//! `cargo test --test etcd -- --nocapture` shows how many of its lines already match. A script
+//! marked `# without 3.5.1: WHY` is recorded only on the other releases.
 
 #[path = "etcd/normalise.rs"]
 mod normalise;
@@ -18,14 +18,14 @@ use sim::member::Release;
 
 use normalise::normalise;
 
-/// What real etcd answered to a script.
+/// Real etcd's output for one script.
 struct Recording {
     name: String,
     etcd: Release,
     script: PathBuf,
     /// What is missing, if the simulator cannot do it yet.
     not_yet: Option<String>,
-    /// Whether a job's output may come a line later there than here.
+    /// Whether a job's output may appear one line later on real etcd than in the simulator.
     jobs_may_be_late: bool,
     blocks: Vec<Block>,
 }
@@ -51,8 +51,8 @@ fn new_recordings() -> Option<PathBuf> {
     std::env::var_os("ETCD_RECORDINGS").map(PathBuf::from)
 }
 
-/// Those of 3.5.1, and in folders those of the other releases. `ETCD_RECORDINGS` names a folder with
-/// new ones, of the release `ETCD_VERSION`.
+/// Loads the recordings of all releases. If `ETCD_RECORDINGS` and `ETCD_VERSION` are set, loads
+/// only the new recordings of that release.
 fn recordings() -> Vec<Recording> {
     let entries = |folder: PathBuf| {
         let entries = std::fs::read_dir(folder).expect("the folder is there");
@@ -92,7 +92,8 @@ fn recording(file: &Path) -> Recording {
     Recording { name, etcd, script, not_yet, jobs_may_be_late, blocks }
 }
 
-/// Cuts a transcript into its lines' parts. What jobs print comes last if it may be late.
+/// Splits a transcript into one block per command. If job output may be late, it goes into a final
+/// block.
 fn blocks(transcript: &str, jobs_may_be_late: bool) -> Vec<Block> {
     let mut blocks: Vec<Block> = Vec::new();
     let mut jobs = Block { line: "(jobs)".to_owned(), printed: String::new() };
@@ -141,7 +142,7 @@ fn simulated(recording: &Recording) -> Vec<Block> {
     blocks(transcript, recording.jobs_may_be_late)
 }
 
-/// Proves: what the lab has of etcdctl prints what real etcdctl printed on a real cluster.
+/// Proves: the simulated etcdctl prints what real etcdctl printed on a real cluster.
 #[test]
 fn the_simulator_prints_what_real_etcd_printed() {
     let (mut complaints, mut differing) = (Vec::new(), String::new());
@@ -168,7 +169,7 @@ fn the_simulator_prints_what_real_etcd_printed() {
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
 }
 
-/// The first line whose output differs, both ways.
+/// Shows both versions of the first command whose output differs.
 fn difference(recording: &Recording, printed: &[Block]) -> String {
     let place = recording.blocks.iter().zip(printed).position(|(real, own)| real != own);
     let place = place.unwrap_or(recording.blocks.len().min(printed.len()));
@@ -181,7 +182,7 @@ fn difference(recording: &Recording, printed: &[Block]) -> String {
     format!("{}:\n--- etcd {version}\n{real}--- the lab\n{own}", recording.name)
 }
 
-/// Proves: there is a recording for each script, and there are as many as were promised.
+/// Proves: every script has a recording, and there are at least 40 recordings and 600 commands.
 #[test]
 fn enough_is_recorded() {
     let recordings = recordings();
@@ -205,7 +206,7 @@ fn enough_is_recorded() {
     }
 }
 
-/// Proves: what the rules leave out is what they say, and no more.
+/// Proves: normalisation hides only the listed differences.
 #[test]
 fn only_what_is_listed_is_left_out() {
     let same = |one: &str, other: &str| {

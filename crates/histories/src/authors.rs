@@ -1,5 +1,5 @@
-//! Who can have made the changes that were seen, but that nobody was told to have made: each of them
-//! stems from a call of unknown outcome, or from a lease that has ended.
+//! Attributes changes that were observed but never acknowledged. Each must come from a call with an
+//! unknown outcome, or from a lease that ended.
 
 use std::collections::BTreeMap;
 
@@ -11,19 +11,20 @@ use super::effects::{Change, ways};
 use super::revisions::misfit;
 use super::{End, Misfit, Operation};
 
-/// What surely happened at a revision, and who told of it.
+/// Changes known to have happened at one revision, and the call that reported them.
 #[derive(Clone, Debug)]
 pub(super) struct Fact {
     pub(super) changes: Vec<Change>,
     pub(super) call: CallId,
-    /// Whether the write itself was acknowledged: then `changes` are all. Else only effects were seen.
+    /// Whether the write was acknowledged. If so, `changes` is complete; otherwise it holds only
+    /// the observed effects.
     pub(super) acknowledged: bool,
-    /// When it was first known.
+    /// Position in the history of the earliest report.
     pub(super) known_at: u64,
 }
 
 impl Fact {
-    /// Takes note of what was seen of a key; false if that cannot be.
+    /// Records an observed change of a key. Returns false if it contradicts this fact.
     pub(super) fn takes(&mut self, seen: Change, key: &Bytes) -> bool {
         let Some(known) = self.changes.iter_mut().find(|change| change.concerns(key)) else {
             if !self.acknowledged {
@@ -46,27 +47,27 @@ impl Fact {
     }
 }
 
-/// Whoever may have changed something without being told so.
+/// A possible cause of an unacknowledged change.
 struct Author {
-    /// When it began; what it does is known later.
+    /// Position of its call in the history. Its effects can only be observed later.
     called: u64,
-    /// What it does comes after this revision.
+    /// Its changes must come after this revision.
     floor: i64,
     does: Does,
 }
 
 enum Does {
-    /// All of one of these.
+    /// A write that applies exactly one of these branches in full.
     Ways(Vec<Vec<Change>>),
-    /// It deletes the keys of a lease. The client that asked for one may not know its name.
+    /// Deletes the keys of a lease. The lease ID is `None` if the client never received it.
     EndLease(Option<LeaseId>),
 }
 
-/// All of them.
+/// All possible causes of unacknowledged changes in a history.
 pub(super) struct Authors<'a> {
     authors: Vec<Author>,
     operations: &'a [Operation],
-    /// Whether any of them may change several keys at once.
+    /// Whether any author may change several keys at once.
     pub(super) do_much: bool,
 }
 
@@ -91,12 +92,12 @@ impl<'a> Authors<'a> {
         Authors { authors, operations, do_much }
     }
 
-    /// How many leases were granted, or may have been.
+    /// Number of leases that were, or may have been, granted.
     pub(super) fn leases(&self) -> usize {
         self.authors.iter().filter(|it| matches!(it.does, Does::EndLease(_))).count()
     }
 
-    /// Whether a lease may have ended by then. None: it is not known which one it is.
+    /// Whether a lease may have ended before position `by`. `None` matches any lease.
     pub(super) fn may_end(&self, lease: Option<LeaseId>, by: u64) -> bool {
         self.authors.iter().any(|author| match author.does {
             Does::EndLease(id) => {
@@ -109,15 +110,15 @@ impl<'a> Authors<'a> {
         })
     }
 
-    /// Whether there was one lease of this name, and no other.
+    /// Whether this lease ID was granted exactly once.
     pub(super) fn is_granted_once(&self, lease: LeaseId) -> bool {
         let of = |operation: &&Operation| granted(operation) == Some(Some(lease));
         self.operations.iter().filter(of).count() == 1
     }
 
-    /// Finds for each change that was seen, and not acknowledged, somebody of its own who can have made
-    /// it (augmenting paths in a bipartite graph). Gives the leases that must have ended, as nobody else
-    /// can have made what was seen.
+    /// Matches each unacknowledged change to a distinct author, using augmenting paths in a
+    /// bipartite graph. Returns the leases that must have ended, because nothing else explains a
+    /// change.
     pub(super) fn explain(
         &self,
         facts: &BTreeMap<i64, Fact>,
@@ -159,7 +160,7 @@ impl<'a> Authors<'a> {
     }
 }
 
-/// A lease that was granted, or may have been: its name, if that is known.
+/// `Some` if the operation granted a lease or may have. Holds the lease ID, if known.
 fn granted(operation: &Operation) -> Option<Option<LeaseId>> {
     let Request::Lease(LeaseRequest::Grant(asked)) = &*operation.request else { return None };
     match (&operation.end, asked.id) {
@@ -187,7 +188,7 @@ impl Author {
     }
 }
 
-/// Whether a key may have hung on that lease, as far as is known.
+/// Whether the known facts allow that a key was attached to this lease.
 fn hung_on(id: Option<LeaseId>, key: &Bytes, revision: i64, facts: &BTreeMap<i64, Fact>) -> bool {
     let before = facts.range(..revision).rev();
     let last = before.flat_map(|(_, fact)| &fact.changes).find(|change| change.concerns(key));
@@ -195,16 +196,16 @@ fn hung_on(id: Option<LeaseId>, key: &Bytes, revision: i64, facts: &BTreeMap<i64
         Some(Change::Put { lease: Some(lease), .. }) => {
             *lease != LeaseId::NONE && id.is_none_or(|id| id == *lease)
         }
-        // It may have been put meanwhile.
+        // An unobserved put may have attached the key since.
         Some(Change::Put { lease: None, .. } | Change::Delete { .. }) | None => true,
     }
 }
 
-/// Who made what.
+/// Bipartite matching of authors to observed changes.
 struct Matching {
-    /// Of each author what it made.
+    /// For each author, the change assigned to it.
     owners: Vec<Option<usize>>,
-    /// Of each change that was seen, who can have made it.
+    /// For each observed change, the authors that could have made it.
     seen: Vec<Vec<usize>>,
 }
 

@@ -1,8 +1,7 @@
-//! What calls change and what they see: the one reading of requests and answers that all judges of
-//! revisions share.
+//! Extracts writes and observations from requests and responses, for the revision-based checkers.
 //!
-//! A transaction is taken apart: its writes share one revision, and what it reads is the state
-//! before it, but for the keys that it has written by then.
+//! All writes of a transaction share one revision. Its reads see the previous revision, except for
+//! keys that it has already written.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -21,7 +20,7 @@ use super::keys::{covers, tells_all};
 /// A change of one key or a range of keys.
 #[derive(Clone, Debug)]
 pub(super) enum Change {
-    /// A key was given a value, and hung on a lease, as far as that is known.
+    /// A key was written. Value and lease are `None` if unknown.
     Put { key: Bytes, value: Option<Bytes>, lease: Option<LeaseId> },
     /// Keys were deleted.
     Delete { key: Bytes, range_end: Option<Bytes> },
@@ -47,7 +46,7 @@ impl Change {
         }
     }
 
-    /// Whether what was seen of one key can be what this asks for.
+    /// Whether this requested change could have caused the observed change.
     pub(super) fn explains(&self, seen: &Change) -> bool {
         let may_be = |asked: bool, same: bool| !asked || same;
         match (self, seen) {
@@ -76,7 +75,7 @@ impl fmt::Display for Change {
     }
 }
 
-/// The ways in which a write may change the store: one, or a transaction's two.
+/// The alternative sets of changes that a write may make: two for a transaction, otherwise one.
 pub(super) fn ways(request: &Request) -> Vec<Vec<Change>> {
     match request {
         Request::Put(put) => vec![vec![Change::of_put(put)]],
@@ -93,7 +92,7 @@ pub(super) fn ways(request: &Request) -> Vec<Vec<Change>> {
     }
 }
 
-/// All that an operation may change, whichever way a transaction within goes.
+/// Collects every change that an operation may make, from both branches of nested transactions.
 fn all_of(op: &RequestOp, changes: &mut Vec<Change>) {
     match op {
         RequestOp::Range(_) => {}
@@ -105,7 +104,7 @@ fn all_of(op: &RequestOp, changes: &mut Vec<Change>) {
     }
 }
 
-/// What an answered call has changed, all in the revision of its answer; nothing, if nothing.
+/// The changes that an answered call made. They all have the revision of its response.
 pub(super) fn changes(request: &Request, response: &Response) -> Vec<Change> {
     match (request, response) {
         (Request::Put(put), _) => vec![Change::of_put(put)],
@@ -136,7 +135,7 @@ fn made(txn: &TxnRequest, response: &TxnResponse, changes: &mut Vec<Change>) {
     }
 }
 
-/// The operations that were done, with their answers.
+/// The operations of the executed branch, with their responses.
 pub(super) fn chosen<'a>(
     txn: &'a TxnRequest,
     response: &'a TxnResponse,
@@ -145,13 +144,13 @@ pub(super) fn chosen<'a>(
     branch.iter().zip(&response.responses)
 }
 
-/// One key as an answer showed it.
+/// The state of one key, as reported in a response.
 #[derive(Debug)]
 pub(super) struct Sight<'a> {
     pub(super) call: CallId,
-    /// When it was told, in the order of all calls and returns.
+    /// Position of the response in the history.
     pub(super) returned: u64,
-    /// The state it speaks of.
+    /// Revision at which the key had this state.
     pub(super) revision: i64,
     pub(super) key: Bytes,
     pub(super) seen: Seen<'a>,
@@ -159,35 +158,35 @@ pub(super) struct Sight<'a> {
 
 #[derive(Debug)]
 pub(super) enum Seen<'a> {
-    /// With this value; none if only the key was asked for.
+    /// The key existed. The value is `None` for a keys-only read.
     There(&'a KeyValue, Option<&'a Bytes>),
-    /// It was there; nothing else was told.
+    /// The key existed, but the response gave no details.
     Somehow,
-    /// It was not.
+    /// The key didn't exist.
     Absent,
-    /// It was deleted in this very revision.
+    /// The key was deleted at exactly this revision.
     Deleted,
 }
 
-/// Whether the conditions of a transaction held of a state.
+/// The result of a transaction's conditions.
 #[derive(Debug)]
 pub(super) struct Judged<'a> {
     pub(super) call: CallId,
     pub(super) returned: u64,
-    /// The state before the transaction.
+    /// Revision just before the transaction.
     pub(super) revision: i64,
     pub(super) compares: &'a [Compare],
     pub(super) held: bool,
 }
 
-/// All that an operation tells.
+/// Everything that the responses in a history reveal about the store.
 #[derive(Debug, Default)]
 pub(super) struct Told<'a> {
     pub(super) sights: Vec<Sight<'a>>,
     pub(super) judged: Vec<Judged<'a>>,
 }
 
-/// What the answers, and the events that watchers were told, show. `keys` are all that were ever put.
+/// Collects observations from responses and watch events. `keys` lists every key that was ever put.
 pub(super) fn told<'a>(operations: &'a [Operation], keys: &BTreeSet<&'a Bytes>) -> Told<'a> {
     let mut told = Told::default();
     for operation in operations {
@@ -224,15 +223,15 @@ fn watched<'a>(operation: &'a Operation, sights: &mut Vec<Sight<'a>>) {
     }
 }
 
-/// Reads one answer.
+/// Extracts the observations from one response.
 struct Reader<'a, 'r> {
     call: CallId,
     returned: u64,
-    /// The state before what the call changed …
+    /// Revision before the call's changes.
     before: i64,
-    /// … and after it.
+    /// Revision after the call's changes.
     after: i64,
-    /// What it has changed so far.
+    /// Changes that the call has made so far.
     own: Vec<Change>,
     keys: &'r BTreeSet<&'a Bytes>,
     told: &'r mut Told<'a>,
@@ -276,8 +275,8 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// The state that shows this key as it is seen now. (A transaction changes no key twice, so that
-    /// a key that it has changed is as it will be after it.)
+    /// The revision at which the call currently sees this key. A transaction changes each key at
+    /// most once, so a changed key already has its final state.
     fn now(&self, key: &Bytes) -> i64 {
         let changed = self.own.iter().any(|change| change.concerns(key));
         if changed { self.after } else { self.before }

@@ -1,12 +1,11 @@
-//! A key-value history, key by key, for the generic search.
+//! Splits a key-value history by key, for the generic search.
 //!
-//! Linearizability is local (Herlihy and Wing, theorem 1): a history is linearizable if what it
-//! says of each key is. Only what was read with linearizable consistency counts.
+//! Linearizability is local (Herlihy and Wing, theorem 1): a history is linearizable if the history
+//! of each key is. Serializable reads are ignored.
 //!
-//! A transaction is more than its keys. What is judged here is what it says of each of them, which is
-//! necessary and not sufficient; that its keys changed together is left to `revisions`. Of unknown
-//! outcome it may have gone either way, and then both ways are tried. A key that hangs on a lease may
-//! be deleted at any moment from then on.
+//! Transactions are checked one key at a time, which is necessary but not sufficient: `revisions`
+//! checks that their keys changed together. If a transaction's outcome is unknown, both branches
+//! are tried. A key attached to a lease may be deleted at any later time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,20 +19,20 @@ use super::effects::{Change, chosen, ways};
 use super::search::{Finding, Model, Timed, search};
 use super::{End, Misfit, Operation};
 
-/// One key: absent, or with a value.
+/// Model of one key, which is either absent or has a value.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Key;
 
-/// What was done with a key.
+/// An operation on one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyOperation {
-    /// It was given this value.
+    /// Writes this value.
     Put(Bytes),
-    /// It was read, and had this value.
+    /// A read that returned this value.
     Get(Option<Bytes>),
-    /// It was deleted. Whether it was there, if that was told.
+    /// Deletes the key. Holds whether the key existed, if the response says so.
     Delete(Option<bool>),
-    /// All of these at one moment, one after the other.
+    /// Several operations, applied atomically in order.
     Several(Vec<KeyOperation>),
 }
 
@@ -60,7 +59,7 @@ impl Model for Key {
     }
 }
 
-/// How many keys were searched, and of how many the search could not tell.
+/// Number of keys for which the search finished, and for which it gave up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Searched {
     /// Keys whose history is linearizable.
@@ -69,7 +68,7 @@ pub struct Searched {
     pub undecided: u64,
 }
 
-/// Searches an order for every key, with so many states a key at most.
+/// Searches for a valid order of the calls on each key, trying at most `budget` states per key.
 ///
 /// # Errors
 /// Names the calls of the first key for which there is no order.
@@ -96,9 +95,9 @@ pub fn check(operations: &[Operation], budget: u64) -> Result<Searched, Misfit> 
     Ok(searched)
 }
 
-/// A history that is easier to search, and linearizable only if the given one is: of the puts of
-/// unknown outcome those whose value was seen must have happened before it was, and the others did
-/// not happen.
+/// Builds a stricter history that is faster to search. If it is linearizable, so is the original. A
+/// put with an unknown outcome must finish before its value is first read, and is dropped if the
+/// value is never read.
 fn with_deadlines(history: &[Timed<KeyOperation>]) -> Vec<Timed<KeyOperation>> {
     let mut seen: BTreeMap<&Bytes, u64> = BTreeMap::new();
     for timed in history {
@@ -138,8 +137,8 @@ fn keys(operations: &[Operation]) -> BTreeSet<Bytes> {
     keys
 }
 
-/// Whether a range covers a key (etcd api/v3rpc: no end is one key, an end of one zero byte is
-/// every key from there on).
+/// Whether a range covers a key. As in etcd, a missing end means a single key, and the end `\0`
+/// means every key from `start` onwards.
 pub(super) fn covers(start: &Bytes, end: Option<&Bytes>, key: &Bytes) -> bool {
     match end {
         None => start == key,
@@ -148,7 +147,7 @@ pub(super) fn covers(start: &Bytes, end: Option<&Bytes>, key: &Bytes) -> bool {
     }
 }
 
-/// Whether a read tells all that there is in its range now.
+/// Whether a read returns the complete, current contents of its range.
 pub(super) fn tells_all(range: &RangeRequest) -> bool {
     let plain = RangeRequest {
         key: range.key.clone(),
@@ -160,7 +159,7 @@ pub(super) fn tells_all(range: &RangeRequest) -> bool {
     *range == plain
 }
 
-/// What an operation says of a key: nothing, or what it did; and what may come of it later.
+/// The effects of an operation on one key, including a possible later lease expiry.
 fn of_key(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
     let called = operation.called;
     let later = |operation| Timed { called, returned: None, operation };
@@ -171,7 +170,7 @@ fn of_key(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
             let what = what.map(|operation| Timed { called, returned: Some(*returned), operation });
             what.into_iter().collect()
         }
-        // Whichever way it went: it is no matter that both would be too much.
+        // Allow both branches. That is more lenient than needed, but never rejects a valid history.
         End::Unknown => {
             let ways = ways(&operation.request);
             ways.iter().filter_map(|way| one_of(changed(way, key)).map(later)).collect()
@@ -181,7 +180,7 @@ fn of_key(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
         Change::Put { key: put, lease, .. } => put == key && *lease != Some(LeaseId::NONE),
         Change::Delete { .. } => false,
     };
-    // The lease may run out, once for each time that the key was hung on one.
+    // Each put with a lease allows one later deletion, when the lease expires.
     if ways(&operation.request).iter().flatten().any(hangs) {
         said.push(later(KeyOperation::Delete(None)));
     }
@@ -196,7 +195,7 @@ fn one_of(mut operations: Vec<KeyOperation>) -> Option<KeyOperation> {
     }
 }
 
-/// What changes do to a key. (Keeping its value changes nothing that is told here.)
+/// The effects of these changes on one key. A put that keeps the value is ignored.
 fn changed(way: &[Change], key: &Bytes) -> Vec<KeyOperation> {
     let does = |change: &Change| match change {
         Change::Put { value: Some(value), .. } => Some(KeyOperation::Put(value.clone())),
@@ -219,7 +218,7 @@ fn answered(request: &Request, response: &Response, key: &Bytes) -> Option<KeyOp
         (Request::Txn(txn), Response::Txn(response)) => {
             let mut all = Vec::new();
             within(txn, response, key, &mut all);
-            // All compares look at the state before the first change.
+            // All compares see the state before the first change.
             let mut compared = Vec::new();
             compares(txn, response, key, &mut compared);
             compared.append(&mut all);
@@ -261,7 +260,7 @@ fn within(txn: &TxnRequest, response: &TxnResponse, key: &Bytes, all: &mut Vec<K
     }
 }
 
-/// What conditions that held say of a key's value.
+/// Converts conditions that held into reads of the key.
 fn compares(txn: &TxnRequest, response: &TxnResponse, key: &Bytes, all: &mut Vec<KeyOperation>) {
     for compare in &txn.compare {
         if compare.range_end.is_none() && compare.key == *key && response.succeeded {

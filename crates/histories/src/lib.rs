@@ -1,19 +1,19 @@
-//! Whether what clients were told fits together: linearizability, judged from the history alone.
+//! Checks that a history of client calls is linearizable.
 //!
-//! A history is linearizable if every call can be thought to have happened at one moment between
-//! its call and its return, so that the answers are those of a single store (Herlihy and Wing,
-//! 1990). Calls whose outcome is *unknown* may have happened at any moment after they began, or
-//! never; those that *failed* never. etcd promises this for writes and linearizable reads, and that
-//! a serializable read shows the store as it once was (a prefix of the history).
+//! A history is linearizable if each call appears to take effect at one instant between its start
+//! and its return, as on a single store (Herlihy and Wing, 1990). A call with an *unknown* outcome
+//! may take effect at any time after its start, or never. A *failed* call never takes effect. etcd
+//! guarantees this for writes and linearizable reads. A serializable read may return any earlier
+//! state of the store.
 //!
-//! - [`revisions`]: uses that etcd numbers its states. Cheap, and made for every run.
-//! - [`search`]: tries all orders (Wing and Gong 1993, Lowe 2017); knows nothing of etcd.
-//! - [`keys`]: a key-value history, key by key, as the search wants it.
+//! - [`revisions`]: a fast checker based on etcd's revision numbers, used for every run.
+//! - [`search`]: a generic search of all orders (Wing and Gong 1993, Lowe 2017).
+//! - [`keys`]: splits a key-value history by key, for the search.
 //!
-//! - [`watches`]: what etcd promises to those who watch.
+//! - [`watches`]: checks etcd's watch guarantees.
 //!
-//! Nothing here looks at the cluster: only at calls, what watchers were told, and returns, as they stand in the file that
-//! `lab run --history` writes. (The keys of a backup are the one thing that this file leaves out.)
+//! The checkers use only calls, watch responses and returns, as `lab run --history` writes them.
+//! They also use the keys of a backup, which that file omits.
 
 mod authors;
 mod effects;
@@ -34,39 +34,39 @@ use sim::member::kv_core::{RangeRequest, WatchResponse};
 use sim::member::{Consistency, MaintenanceResponse, Request, Response};
 use sim::{CallId, HistoryRecord, Outcome};
 
-/// A call and its end.
+/// A call and its outcome.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Operation {
-    /// Its number in the history.
+    /// ID of the call.
     pub call: CallId,
-    /// Its place in the order of all calls and returns.
+    /// Position of the call in the history.
     pub called: u64,
-    /// What was asked.
+    /// The client's request.
     pub request: Arc<Request>,
-    /// What it was told, if it watches, and when.
+    /// Watch responses received, each with its position in the history.
     pub told: Vec<(u64, Arc<WatchResponse>)>,
-    /// What came of it.
+    /// Outcome of the call.
     pub end: End,
 }
 
-/// What came of a call.
+/// Outcome of a call.
 #[derive(Clone, Debug, PartialEq)]
 pub enum End {
-    /// It was answered.
+    /// The client received a response.
     Answered {
-        /// Its place in the order of all calls and returns.
+        /// Position of the return in the history.
         returned: u64,
-        /// With this.
+        /// The server's response.
         response: Response,
     },
-    /// It surely had no effect.
+    /// The call definitely had no effect.
     Failed,
-    /// It may have had an effect, or may still.
+    /// The call may have taken effect, or may do so later.
     Unknown,
 }
 
 impl Operation {
-    /// When it returned and with what, if it was answered.
+    /// The response and its position in the history, if the call was answered.
     pub fn answer(&self) -> Option<(u64, &Response)> {
         match &self.end {
             End::Answered { returned, response } => Some((*returned, response)),
@@ -74,7 +74,7 @@ impl Operation {
         }
     }
 
-    /// Whether it asks for a change of keys.
+    /// Whether the request can change keys.
     pub fn is_write(&self) -> bool {
         match &*self.request {
             Request::Put(_) | Request::DeleteRange(_) => true,
@@ -84,8 +84,8 @@ impl Operation {
     }
 }
 
-/// Puts calls and returns together, in the order of the calls. A call that has not returned is
-/// unknown.
+/// Pairs calls with their returns, in call order. A call that hasn't returned has an unknown
+/// outcome.
 pub fn operations<'a>(history: impl IntoIterator<Item = &'a HistoryRecord>) -> Vec<Operation> {
     let mut operations: Vec<Operation> = Vec::new();
     for (place, record) in (0..).zip(history) {
@@ -94,7 +94,7 @@ pub fn operations<'a>(history: impl IntoIterator<Item = &'a HistoryRecord>) -> V
             operations.binary_search_by_key(call, |operation| operation.call).ok()
         };
         match record {
-            // Who belongs to the cluster is another matter.
+            // Membership requests don't affect the store.
             HistoryRecord::Call { request, .. } if matches!(**request, Request::Member(_)) => {}
             HistoryRecord::Call { call, request, .. } => operations.push(Operation {
                 call: *call,
@@ -128,7 +128,7 @@ pub fn operations<'a>(history: impl IntoIterator<Item = &'a HistoryRecord>) -> V
     operations
 }
 
-/// A backup that was saved, as what it is: a read of all keys, as its server had them.
+/// Converts a saved backup into a serializable read of all keys.
 fn backup(outcome: &Outcome) -> Option<(Request, Response)> {
     let Outcome::Ok { response: Response::Maintenance(response), .. } = outcome else {
         return None;
@@ -140,22 +140,22 @@ fn backup(outcome: &Outcome) -> Option<(Request, Response)> {
     Some((request, Response::Range(found)))
 }
 
-/// Judges a history by its revisions, and by what its watchers were told.
+/// Checks the revisions and the watch responses of a history.
 ///
 /// # Errors
-/// Says which calls do not fit together.
+/// Names the calls that contradict each other.
 pub fn check<'a>(history: impl IntoIterator<Item = &'a HistoryRecord>) -> Result<(), Misfit> {
     let operations = operations(history);
     revisions::check(&operations)?;
     watches::check(&operations, None)
 }
 
-/// Calls that do not fit together.
+/// Calls that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Misfit {
-    /// Which calls.
+    /// The calls involved.
     pub calls: Vec<CallId>,
-    /// Why not, in plain words.
+    /// Description of the contradiction.
     pub explanation: String,
 }
 

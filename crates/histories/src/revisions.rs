@@ -1,24 +1,22 @@
-//! The cheap judge: etcd numbers its states, and says with each answer which one it speaks of.
+//! Fast linearizability checker, based on the revision that etcd includes in every response.
 //!
-//! So nobody has to search for an order: the revisions *are* one, and what is left is to see
-//! whether every answer fits to it.
+//! Revisions already order all writes, so no search is needed. The checker only verifies that every
+//! response agrees with that order.
 //!
-//! - Each acknowledged write has a revision of its own; a transaction one for all that it changes.
-//! - Revisions follow real time: what was called after a linearizable answer came speaks of the
-//!   same revision or a later one, and a write of a later one. Serializable reads may be behind, but
+//! - Each acknowledged write has its own revision. A transaction uses one for all its changes.
+//! - Revisions follow real time. A call that starts after a response returns at least that
+//!   response's revision, and a write returns a higher one. Serializable reads may lag, but are
 //!   never ahead.
-//! - Every change that was seen, be it in an answer or by a watcher, stems from one call that did not
-//!   fail and was made by then, or, if it is a deletion, from the end of a lease; nothing happened
-//!   twice, and nothing before it was called (`authors`).
-//! - A read shows each key as the last write before its revision left it. That holds for
-//!   serializable reads too: they show a prefix of the history. A transaction sees the state
-//!   before it, and what it has written itself; its conditions hold of that state, or do not, as its
-//!   answer says.
-//! - What was compacted is not read any more, and a lease that has ended has no keys.
-//! - There are no more revisions than writes and leases, which may end.
+//! - Every observed change comes from a distinct call that had already started and didn't fail. A
+//!   deletion may also come from a lease that ended (`authors`).
+//! - A read, even a serializable one, shows each key as the latest write up to its revision left
+//!   it. A transaction sees the previous revision plus its own writes, and its conditions must
+//!   evaluate as its response says.
+//! - Compacted revisions can't be read, and a lease that has ended has no keys.
+//! - The number of revisions doesn't exceed the number of writes plus the number of leases.
 //!
-//! What a lease deletes when it runs out is nobody's write. So a key that hung on one may be missing
-//! at any revision that is not known to be somebody else's.
+//! No client call records a lease's expiry. So a key attached to a lease may disappear at any
+//! revision that no known write accounts for.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,10 +35,10 @@ use super::{End, Misfit, Operation};
 
 type Verdict = Result<(), Misfit>;
 
-/// Judges operations, in the order of their calls.
+/// Checks operations, which must be in call order.
 ///
 /// # Errors
-/// Says which calls do not fit together.
+/// Names the calls that contradict each other.
 pub fn check(operations: &[Operation]) -> Verdict {
     let mut facts = Facts::default();
     for operation in operations {
@@ -67,7 +65,7 @@ pub(super) fn misfit(calls: &[CallId], explanation: String) -> Verdict {
     Err(Misfit { calls: calls.to_vec(), explanation })
 }
 
-/// What is known of the store's changes, by revision.
+/// Known changes of the store, by revision.
 #[derive(Debug, Default)]
 struct Facts {
     changes: BTreeMap<i64, Fact>,
@@ -75,7 +73,7 @@ struct Facts {
 }
 
 impl Facts {
-    /// Takes note of a write that was acknowledged, and of the highest revision told.
+    /// Records an acknowledged write, and updates the highest revision reported.
     fn acknowledge(&mut self, operation: &Operation) -> Verdict {
         for (_, response) in &operation.told {
             self.highest = self.highest.max(response.revision.0);
@@ -98,7 +96,7 @@ impl Facts {
         }
     }
 
-    /// Takes note of a write whose effect was seen.
+    /// Records a write whose effect was observed.
     fn learn(&mut self, sight: &Sight<'_>) -> Verdict {
         let (at, change) = match sight.seen {
             Seen::Somehow | Seen::Absent => return Ok(()),
@@ -125,7 +123,7 @@ impl Facts {
         misfit(&[one, other], format!("calls {one} and {other} tell two stories of revision {at}"))
     }
 
-    /// Whether there were enough writes for all revisions.
+    /// Checks that there were enough writes to account for all revisions.
     fn count(&self, operations: &[Operation], authors: &Authors<'_>) -> Verdict {
         let unknown = |o: &&Operation| o.is_write() && o.end == End::Unknown;
         let unknown = operations.iter().filter(unknown).count() as i64;
@@ -182,8 +180,8 @@ fn written(operations: &[Operation]) -> BTreeSet<&Bytes> {
     keys
 }
 
-/// For each operation, the highest revision that anybody had been told of when it was called, and
-/// by which call. (Serializable answers count, and watchers: what they show has been committed.)
+/// For each operation, the highest revision reported before it started, and the call that reported
+/// it. Serializable reads and watches count too, because they show only committed data.
 fn floors(operations: &[Operation]) -> Vec<(i64, CallId)> {
     let mut returns: Vec<(u64, i64, CallId)> = Vec::new();
     for operation in operations {
@@ -204,7 +202,7 @@ fn floors(operations: &[Operation]) -> Vec<(i64, CallId)> {
     floors
 }
 
-/// Whether its answer may not be older than what was told before it was called.
+/// Whether the response must reflect everything reported before the call started.
 fn is_linearizable(request: &Request) -> bool {
     match request {
         Request::Range { consistency, .. } => *consistency == Consistency::Linearizable,
@@ -222,7 +220,7 @@ fn is_linearizable(request: &Request) -> bool {
     }
 }
 
-/// Whether revisions follow real time.
+/// Checks that revisions follow real time.
 fn real_time(operations: &[Operation], floors: &[(i64, CallId)]) -> Verdict {
     for (operation, (told, earlier)) in operations.iter().zip(floors) {
         let Some((_, response)) = operation.answer() else { continue };
@@ -243,9 +241,9 @@ fn real_time(operations: &[Operation], floors: &[(i64, CallId)]) -> Verdict {
     Ok(())
 }
 
-/// Whether what was compacted stays so: it is neither read nor compacted again.
+/// Checks that compacted revisions are neither read nor compacted again.
 fn compactions(operations: &[Operation]) -> Verdict {
-    // When each was known to be done, and how far it went.
+    // Return position, compacted revision and call of each compaction.
     let mut done: Vec<(u64, i64, CallId)> = Vec::new();
     for operation in operations {
         if let (Request::Compact(at), Some((returned, response))) =
@@ -278,14 +276,14 @@ fn compactions(operations: &[Operation]) -> Verdict {
     Ok(())
 }
 
-/// The oldest revision that a linearizable answer takes to be there; none if it asks for none.
+/// The oldest revision that a linearizable request needs, if it names one.
 fn oldest_read(operation: &Operation) -> Option<i64> {
     let (_, response) = operation.answer()?;
     match (&*operation.request, response) {
         (Request::Range { range, consistency: Consistency::Linearizable }, _) => {
             (range.revision.0 > 0).then_some(range.revision.0)
         }
-        // The revision that was compacted before cannot be compacted again.
+        // The same revision can't be compacted twice.
         (Request::Compact(at), _) => Some(at.0 - 1),
         (Request::Txn(txn), Response::Txn(response)) => oldest_in(txn, response),
         _ => None,
@@ -301,7 +299,7 @@ fn oldest_in(txn: &TxnRequest, response: &TxnResponse) -> Option<i64> {
     chosen(txn, response).filter_map(of).min()
 }
 
-/// Leases that a client has ended, and the state from which on they have no keys.
+/// Leases that a client revoked, each with the first revision at which it has no keys.
 fn revoked(operations: &[Operation], authors: &Authors<'_>) -> Vec<(LeaseId, i64, CallId)> {
     let mut ended = Vec::new();
     for operation in operations {
@@ -317,17 +315,18 @@ fn revoked(operations: &[Operation], authors: &Authors<'_>) -> Vec<(LeaseId, i64
     ended
 }
 
-/// All that is known, to judge answers by.
+/// The facts against which responses are checked.
 struct Known<'a> {
     facts: &'a Facts,
     operations: &'a [Operation],
     authors: &'a Authors<'a>,
-    /// Leases that have no keys from this state on, and the call that tells so.
+    /// Ended leases, each with the first revision at which it has no keys and the call that shows
+    /// this.
     ended: Vec<(LeaseId, i64, CallId)>,
 }
 
 impl Known<'_> {
-    /// The last known change of a key that is not after this revision.
+    /// The latest known change of a key at or before this revision.
     fn last(&self, key: &Bytes, revision: i64) -> Option<(i64, &Fact, &Change)> {
         let mut before = self.facts.changes.range(..=revision).rev();
         before.find_map(|(at, fact)| {
@@ -336,13 +335,13 @@ impl Known<'_> {
         })
     }
 
-    /// Whether a key looked as the last change before left it.
+    /// Checks that an observed key matches its latest change.
     fn judge(&self, sight: &Sight<'_>) -> Verdict {
         let last = self.last(&sight.key, sight.revision);
         let after = last.map_or(1, |(revision, ..)| revision);
         let was_put = last.is_some_and(|(.., change)| matches!(change, Change::Put { .. }));
         let fits = match &sight.seen {
-            // `learn` has made a fact of it: only a later change can contradict.
+            // `learn` already recorded this write, so only a later change can contradict it.
             Seen::There(kv, _) => {
                 self.has_its_lease(sight, kv)?;
                 after == kv.mod_revision.0 && self.lived_on(sight, kv)
@@ -357,7 +356,7 @@ impl Known<'_> {
         self.explain(sight, last.map(|(at, fact, _)| (at, fact)))
     }
 
-    /// Whether a key that a watcher saw deleted can have been there.
+    /// Checks that a key could have existed just before a watch reported its deletion.
     fn was_there(&self, sight: &Sight<'_>) -> Verdict {
         let (call, returned, revision) = (sight.call, sight.returned, sight.revision - 1);
         let (key, seen) = (sight.key.clone(), Seen::Somehow);
@@ -385,7 +384,7 @@ impl Known<'_> {
         misfit(&calls, explanation)
     }
 
-    /// Whether the lease that a pair hangs on had not ended.
+    /// Checks that the key's lease hadn't already ended.
     fn has_its_lease(&self, sight: &Sight<'_>, kv: &KeyValue) -> Verdict {
         let ended = self.ended.iter().find(|(id, at, _)| *id == kv.lease && *at <= sight.revision);
         let Some((id, at, by)) = ended else { return Ok(()) };
@@ -399,7 +398,7 @@ impl Known<'_> {
         )
     }
 
-    /// Whether a key can have lived from its creation to its last change.
+    /// Whether the key's version and creation revision agree with its known puts and deletions.
     fn lived_on(&self, sight: &Sight<'_>, kv: &KeyValue) -> bool {
         let life = self.facts.changes.range(kv.create_revision.0..=kv.mod_revision.0);
         let mut puts = 0;
@@ -413,13 +412,13 @@ impl Known<'_> {
         puts <= kv.version
     }
 
-    /// Whether a write of unknown outcome, or the end of a lease, can have changed the key after this
-    /// revision and before the sight.
+    /// Whether an unacknowledged write or an expired lease could have changed the key between
+    /// revision `after` and the observation.
     fn may_have(&self, sight: &Sight<'_>, after: i64, wanted: Wanted) -> bool {
         if after >= sight.revision {
             return false;
         }
-        // Of a revision that was only seen it is not known what else happened there.
+        // A revision known only from observations may contain other changes too.
         let closed = self.facts.changes.range(after + 1..=sight.revision);
         let closed = closed.filter(|(_, fact)| fact.acknowledged || !self.authors.do_much);
         let is_room = sight.revision - after > closed.count() as i64;
@@ -446,7 +445,7 @@ impl Known<'_> {
         wanted == Wanted::Delete && self.authors.may_end(lease, sight.returned)
     }
 
-    /// Whether conditions held, or did not, as far as the state is known that they were about.
+    /// Checks the result of a transaction's conditions, where the compared state is known.
     fn judge_compares(&self, judged: &Judged<'_>) -> Verdict {
         let held = |compare: &Compare| self.holds(compare, judged);
         let known: Vec<Option<bool>> = judged.compares.iter().map(held).collect();
@@ -466,7 +465,7 @@ impl Known<'_> {
         )
     }
 
-    /// Whether a condition on one key held; none if that is not known.
+    /// Whether a condition on one key held, or `None` if that is unknown.
     fn holds(&self, compare: &Compare, judged: &Judged<'_>) -> Option<bool> {
         if compare.range_end.is_some() {
             return None;
@@ -485,13 +484,14 @@ impl Known<'_> {
                 CompareTarget::Mod(number) => at.cmp(&number.0),
                 CompareTarget::Value(wanted) => value.as_ref()?.cmp(wanted),
                 CompareTarget::Lease(wanted) => (*lease)?.cmp(wanted),
-                // It was put once at least, and not before the first revision.
+                // An existing key has a version of at least 1 and a creation revision of at least
+                // 2.
                 CompareTarget::Version(number) if *number < 1 => 1.cmp(number),
                 CompareTarget::Create(number) if number.0 < 2 => 2.cmp(&number.0),
                 CompareTarget::Create(number) if number.0 > at => at.cmp(&number.0),
                 CompareTarget::Version(_) | CompareTarget::Create(_) => return None,
             },
-            // Nothing compares as zeros; but no value is like none.
+            // A missing key's numeric fields compare as zero, but value comparisons always fail.
             (_, CompareTarget::Value(_)) => return Some(false),
             (_, CompareTarget::Version(number)) => 0.cmp(number),
             (_, CompareTarget::Create(number) | CompareTarget::Mod(number)) => 0.cmp(&number.0),
@@ -506,7 +506,7 @@ impl Known<'_> {
     }
 }
 
-/// What a write of unknown outcome would have to do.
+/// The kind of unacknowledged change that would explain an observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Wanted {
     Put,

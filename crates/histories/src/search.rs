@@ -1,50 +1,50 @@
-//! The generic judge: searches an order of all operations that explains every answer.
+//! Generic linearizability checker: searches for an order of operations that explains every
+//! response.
 //!
-//! Wing and Gong's search with Lowe's memo: an operation may come next if it was called before any
-//! operation that is still left returned; a set of placed operations together with the state that
-//! they lead to is tried once only. The search knows nothing of what operations mean: that is the
-//! [`Model`]'s part.
+//! This is Wing and Gong's search with Lowe's memoisation. An operation may come next if it started
+//! before every remaining operation returned. Each combination of placed operations and resulting
+//! state is tried only once. The [`Model`] defines what operations do.
 
 use std::collections::BTreeSet;
 
-/// What operations mean, one after the other.
+/// Sequential specification of the system being checked.
 pub trait Model {
-    /// What is remembered between operations.
+    /// State of the system between operations.
     type State: Clone + Ord;
-    /// An operation with its answer, if it was answered.
+    /// An operation, including its response if there was one.
     type Operation: PartialEq;
 
     /// The state before the first operation.
     fn begin(&self) -> Self::State;
 
-    /// The state after an operation; none if it cannot have had its answer in this state.
+    /// Returns the state after an operation, or `None` if its response is impossible in this state.
     fn apply(&self, state: &Self::State, operation: &Self::Operation) -> Option<Self::State>;
 }
 
 /// An operation and when it took place.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timed<O> {
-    /// When it was called, in any unit.
+    /// Start time, in any unit.
     pub called: u64,
-    /// When it returned; none if its outcome is unknown: it may have happened at any time after its
-    /// call, or never.
+    /// Return time. `None` if the outcome is unknown: the operation may take effect at any time
+    /// after its start, or never.
     pub returned: Option<u64>,
-    /// What it was.
+    /// The operation itself.
     pub operation: O,
 }
 
-/// What the search came to.
+/// Result of the search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Finding {
-    /// There is such an order.
+    /// A valid order exists.
     Linearizable,
-    /// There is none.
+    /// No valid order exists.
     NotLinearizable,
-    /// The budget was used up before.
+    /// The search ran out of budget.
     Undecided,
 }
 
-/// Looks for an order. Tries at most `budget` states.
+/// Searches for a valid order, trying at most `budget` states.
 pub fn search<M: Model>(model: &M, history: &[Timed<M::Operation>], budget: u64) -> Finding {
     let mut order: Vec<&Timed<M::Operation>> = history.iter().collect();
     order.sort_by_key(|timed| timed.called);
@@ -59,8 +59,8 @@ pub fn search<M: Model>(model: &M, history: &[Timed<M::Operation>], budget: u64)
             continue;
         }
         let Some(next) = candidates(&order, &node.placed) else { return Finding::Linearizable };
-        // The last one pushed is tried first: what returned earliest is the likeliest to come
-        // next, and what never returned the least likely.
+        // The last node pushed is tried first. The operation that returned earliest is the most
+        // likely to come next.
         for place in next {
             if let Some(state) = model.apply(&node.state, &order[place].operation) {
                 open.push(Node { placed: node.placed.with(place), state });
@@ -70,14 +70,14 @@ pub fn search<M: Model>(model: &M, history: &[Timed<M::Operation>], budget: u64)
     Finding::NotLinearizable
 }
 
-/// A beginning of an order.
+/// A partial order and the state that it leads to.
 struct Node<S> {
     placed: Placed,
     state: S,
 }
 
-/// Operations that may come next, the likeliest last. None if only unknown ones are left: these
-/// need not have happened.
+/// Operations that may come next, with the most likely last. `None` if all remaining operations
+/// have unknown outcomes, since those may never have happened.
 fn candidates<O: PartialEq>(order: &[&Timed<O>], placed: &Placed) -> Option<Vec<usize>> {
     let left = |place: &usize| !placed.has(*place);
     let mut first_return = u64::MAX;
@@ -94,7 +94,7 @@ fn candidates<O: PartialEq>(order: &[&Timed<O>], placed: &Placed) -> Option<Vec<
         next.push(place);
     }
     next.retain(|place| order[*place].called < first_return);
-    // Of unknown operations that are all the same, the first will do for any of them.
+    // Identical operations with unknown outcomes are interchangeable, so try only the first.
     let known: Vec<usize> = next.clone();
     let is_first = |place: &usize| {
         let mut before = known.iter().take_while(|other| *other < place).map(|at| order[*at]);
@@ -105,7 +105,7 @@ fn candidates<O: PartialEq>(order: &[&Timed<O>], placed: &Placed) -> Option<Vec<
     answered_left.then_some(next)
 }
 
-/// Which operations have been placed: all before a point, and some behind it.
+/// Bit set of placed operations. All below `all_before` are placed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Placed {
     all_before: usize,

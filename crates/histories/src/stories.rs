@@ -1,5 +1,5 @@
-//! Histories with transactions, leases, compaction and watchers, told by hand: each breaks one
-//! sentence of the judges, and has a neighbour that does not.
+//! Handwritten histories with transactions, leases, compaction and watches. Each test pairs
+//! histories that break one rule with similar ones that don't.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use sim::{CallError, CallId, HistoryRecord, Outcome};
 use super::watches::{Quiet, Settled};
 use super::{check, keys, operations, watches};
 
-/// A history, told line by line.
+/// Builds a history one call at a time.
 #[derive(Default)]
 struct Tale {
     records: Vec<HistoryRecord>,
@@ -101,7 +101,7 @@ impl Tale {
         self.ok(get(RangeRequest::key(key)), found(kvs, revision))
     }
 
-    /// Call 1 of the tale watches.
+    /// Starts a history whose first call is a watch.
     fn watching(watch: WatchRequest, revision: i64) -> Tale {
         let mut tale = Tale::default();
         let call = tale.call(Request::Watch { watch, needs_leader: false });
@@ -150,7 +150,7 @@ impl Tale {
         assert!(misfit.explanation.contains(because), "{}", misfit.explanation);
     }
 
-    /// No order of the calls on some key explains it either.
+    /// Asserts that the per-key search rejects the history too.
     #[track_caller]
     fn has_no_order(&self) {
         keys::check(&operations(&self.records), 10_000).expect_err("no order explains it");
@@ -180,7 +180,7 @@ fn found(kvs: Vec<KeyValue>, revision: i64) -> Response {
     Response::Range(RangeResponse { revision: r(revision), kvs, more: false, count })
 }
 
-/// A pair: key, value, and where it was made and changed; `version` puts lie between.
+/// A key-value pair with its creation revision, modification revision and version.
 fn kv(key: &str, value: &str, create: i64, changed: i64, version: i64) -> KeyValue {
     let (create_revision, mod_revision) = (r(create), r(changed));
     let (key, value, lease) = (Bytes::from(key), Bytes::from(value), LeaseId::NONE);
@@ -217,12 +217,12 @@ fn did_get(kvs: Vec<KeyValue>, revision: i64) -> ResponseOp {
     ResponseOp::Range(RangeResponse { revision: r(revision), kvs, more: false, count })
 }
 
-/// Without conditions.
+/// A transaction without conditions.
 fn always(success: Vec<RequestOp>) -> TxnRequest {
     TxnRequest { compare: Vec::new(), success, failure: Vec::new() }
 }
 
-/// If the key is not there.
+/// A transaction that succeeds if the key doesn't exist.
 fn if_new(key: &str, success: Vec<RequestOp>) -> TxnRequest {
     let target = CompareTarget::Version(0);
     let compare = vec![Compare::key(key, CompareResult::Equal, target)];
@@ -238,7 +238,7 @@ fn from(start: i64) -> WatchRequest {
     WatchRequest { start_revision: r(start), ..all() }
 }
 
-/// Proves: what a transaction writes has one revision, and nobody else's.
+/// Proves: all writes of a transaction share one revision, which no other write has.
 #[test]
 fn a_transaction_is_one_change() {
     let both = || {
@@ -253,7 +253,7 @@ fn a_transaction_is_one_change() {
     both().put("x", "3", 4).bad("only 2 writes");
 }
 
-/// Proves: reads within see the state before and what was written by then, and nothing else.
+/// Proves: reads in a transaction see the previous state plus the transaction's earlier writes.
 #[test]
 fn a_transaction_reads_its_own_writes() {
     let read = || RequestOp::Range(RangeRequest::key("x"));
@@ -270,7 +270,7 @@ fn a_transaction_reads_its_own_writes() {
     around(vec![now.clone()], vec![now]).bad("contradict each other");
 }
 
-/// Proves: conditions are held against the state before the transaction, where that is known.
+/// Proves: conditions are checked against the state before the transaction, if it is known.
 #[test]
 fn conditions_say_what_was() {
     let put = || vec![op_put("x", "2")];
@@ -280,7 +280,7 @@ fn conditions_say_what_was() {
     first().txn(if_new("x", put()), true, vec![did_put(3)], 3).bad("its compares held");
     first().txn(if_new("x", put()), true, vec![did_put(3)], 3).has_no_order();
     Tale::default().txn(if_new("x", put()), false, vec![], 1).bad("its compares did not hold");
-    // What may have happened makes both possible.
+    // After a put with an unknown outcome, both results are valid.
     let unsure = || Tale::default().unknown(super::stories::put("x", "1", 0));
     unsure().txn(if_new("x", put()), true, vec![did_put(2)], 2).good();
     unsure().txn(if_new("x", put()), false, vec![], 2).good();
@@ -300,7 +300,7 @@ fn conditions_say_what_was() {
     }
 }
 
-/// Proves: of a transaction of unknown outcome either way may have been gone, but not both.
+/// Proves: a transaction with an unknown outcome may have run either branch, but not both.
 #[test]
 fn an_unknown_transaction_went_one_way() {
     let unsure = || {
@@ -343,7 +343,7 @@ fn a_backup_is_a_read_of_all_keys() {
     saved(&[("x", "1"), ("y", "2"), ("z", "3")]).bad("no put can have done that");
 }
 
-/// Proves: what was compacted is neither read nor compacted once more.
+/// Proves: compacted revisions can't be read or compacted again.
 #[test]
 fn what_was_compacted_is_gone() {
     let tale = || Tale::default().put("x", "1", 2).put("x", "2", 3).compact(3, 3);
@@ -360,7 +360,7 @@ fn what_was_compacted_is_gone() {
     tale().txn(txn, true, vec![did_get(vec![new("x", "1", 2)], 3)], 3).bad("had compacted 3");
 }
 
-/// Proves: a key may be gone that hung on a lease, and no other; and then the lease has no other key.
+/// Proves: only keys attached to a lease may disappear, and then all of that lease's keys do.
 #[test]
 fn a_lease_takes_its_keys() {
     let tale = || Tale::default().grant(1).leased("x", "1", 2).put("y", "2", 3);
@@ -370,15 +370,15 @@ fn a_lease_takes_its_keys() {
     tale().get("y", vec![], 4).has_no_order();
     tale().put("y", "3", 6).bad("only 3 writes");
     Tale::default().put("x", "1", 2).get("x", vec![], 3).bad("only 1 writes");
-    // A put without a lease takes the key off it.
+    // A put without a lease detaches the key.
     tale().put("x", "3", 4).get("x", vec![], 5).bad("changed at revision 4");
-    // Whoever has ended it will not find it any more.
+    // After a revoke, the lease's keys are gone.
     tale().revoke(4).get("x", vec![], 4).good();
     tale()
         .revoke(3)
         .get("x", vec![on_lease(new("x", "1", 2))], 3)
         .bad("on lease 7, which had ended");
-    // What it takes it takes at once.
+    // A lease deletes all its keys in one revision.
     let watching = || Tale::watching(from(2), 1).grant(1).leased("x", "1", 2).leased("y", "2", 3);
     let puts = || vec![was_put(on_lease(new("x", "1", 2))), was_put(on_lease(new("y", "2", 3)))];
     let told = |events: Vec<Event>| watching().told(puts()).told(events);
@@ -387,7 +387,7 @@ fn a_lease_takes_its_keys() {
     told(vec![was_deleted("x", 4)]).get("y", vec![on_lease(new("y", "2", 3))], 4).bad("had ended");
 }
 
-/// Proves: ordered, unique, reliable.
+/// Proves: watch events arrive in order, without duplicates or gaps.
 #[test]
 fn a_watcher_is_told_everything_once_and_in_order() {
     let tale = || Tale::watching(from(2), 1).put("x", "1", 2).put("y", "2", 3);
@@ -399,13 +399,13 @@ fn a_watcher_is_told_everything_once_and_in_order() {
     tale().told(vec![y()]).bad("was not told of revision 2: \"x\" is missing");
     tale().told(vec![x()]).told(vec![x(), y()]).bad("went back");
     tale().told(vec![x(), x()]).bad("was told twice");
-    // One that did not say where it begins is told what comes after that.
+    // A watch without a start revision gets only changes made after its creation.
     let mut late = Tale::default();
     late.call(Request::Watch { watch: all(), needs_leader: false });
     let created = WatchResponse { revision: r(2), created: true, ..Default::default() };
     late = late.put("x", "1", 2).hear(created).told(vec![x()]);
     late.bad("went back");
-    // Not the key that was asked for, or not the kind.
+    // Events for other keys, or of a filtered kind, are rejected.
     let one = WatchRequest { key: "x".into(), start_revision: r(2), ..WatchRequest::default() };
     let of_one = |one: WatchRequest| Tale::watching(one, 1).put("x", "1", 2).put("y", "2", 3);
     of_one(one.clone()).told(vec![x()]).good();
@@ -415,7 +415,7 @@ fn a_watcher_is_told_everything_once_and_in_order() {
     of_one(no_put).told(vec![x()]).bad("did not ask for it");
 }
 
-/// Proves: atomic, but for pieces.
+/// Proves: the events of one revision arrive in one response, unless it is fragmented.
 #[test]
 fn a_revision_is_not_torn() {
     let tale = || {
@@ -430,7 +430,7 @@ fn a_revision_is_not_torn() {
     tale().piece(vec![x()]).told(vec![x()]).bad("was told twice");
 }
 
-/// Proves: what is told is what was written, to everybody.
+/// Proves: watch events match the actual writes.
 #[test]
 fn watchers_are_told_the_truth() {
     let tale = || Tale::watching(from(2), 1).put("x", "1", 2);
@@ -442,7 +442,7 @@ fn watchers_are_told_the_truth() {
     tale().hear(early).bad("before it happened");
 }
 
-/// Proves: bookmarks promise nothing that was not kept.
+/// Proves: a progress notification never skips undelivered events.
 #[test]
 fn progress_comes_after_what_it_stands_for() {
     let tale = || Tale::watching(from(2), 1).put("x", "1", 2).put("x", "2", 3);
@@ -454,7 +454,7 @@ fn progress_comes_after_what_it_stands_for() {
     tale().told(vec![first()]).progress(3).told(vec![second]).bad("progress to revision 3");
 }
 
-/// Proves: `prev_kv` is the pair before, whenever there was one and it was asked for.
+/// Proves: `prev_kv` holds the previous pair whenever one existed and the watch requested it.
 #[test]
 fn the_pair_before_is_the_pair_before() {
     let asks = WatchRequest { prev_kv: true, ..from(2) };
@@ -472,13 +472,13 @@ fn the_pair_before_is_the_pair_before() {
     tale(&from(2), old()).bad("wrong pair");
     tale(&asks, Some(new("x", "0", 2))).bad("two stories of revision 2");
     tale(&asks, Some(new("y", "1", 2))).bad("two stories of revision 2");
-    // Compaction may have taken it.
+    // Compaction may have removed the previous pair.
     let mut compacted = Tale::watching(asks, 1).put("x", "1", 2).put("x", "2", 3).compact(3, 3);
     compacted = compacted.told(vec![was_put(new("x", "1", 2)), was_put(kv("x", "2", 2, 3, 2))]);
     compacted.good();
 }
 
-/// Proves: a watch ends when compaction has overtaken it, and not for less.
+/// Proves: a watch is cancelled only if compaction removed events that it still needed.
 #[test]
 fn compaction_ends_a_watch() {
     let tale = || Tale::watching(from(2), 1).put("x", "1", 2).put("x", "2", 3);
@@ -486,7 +486,7 @@ fn compaction_ends_a_watch() {
     tale().compacted(3).bad("nobody had compacted anything");
     let told = || tale().told(vec![was_put(new("x", "1", 2)), was_put(kv("x", "2", 2, 3, 2))]);
     told().compact(3, 3).compacted(3).bad("was still there");
-    // And it is not silent about it.
+    // The watch must not silently skip compacted events.
     tale()
         .compact(3, 3)
         .told(vec![was_put(kv("x", "2", 2, 3, 2))])
@@ -495,7 +495,7 @@ fn compaction_ends_a_watch() {
     tale().compact(3, 3).compacted(3).told(both).bad("after its end");
 }
 
-/// Proves: at the end of a run, the store itself says what happened.
+/// Proves: at the end of a run, watch events are checked against the store itself.
 #[test]
 fn the_store_has_the_last_word() {
     let mut store = Store::new();
@@ -513,7 +513,7 @@ fn the_store_has_the_last_word() {
     judged(tale().told(vec![x(), y(), was_put(new("z", "3", 4))]), "nothing");
     judged(tale().told(vec![x(), was_put(new("y", "3", 3))]), "another story");
     judged(tale().told(vec![x(), y()]).put("z", "3", 4), "the store lacks it");
-    // Deleting nothing takes no revision.
+    // Deleting a missing key doesn't create a revision.
     let mut counted = store.clone();
     counted.delete_range(&DeleteRangeRequest::key("none")).expect("deletes nothing");
     assert_eq!(tale().told(vec![x(), y()]).settled(&counted), Ok(()));

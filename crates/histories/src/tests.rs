@@ -1,4 +1,4 @@
-//! The judges judged: histories known good and bad, and another program's verdicts.
+//! Tests the checkers on known good and bad histories, and against stateright.
 
 use std::sync::Arc;
 
@@ -12,9 +12,9 @@ use sim::{CallError, CallId, HistoryRecord, Outcome};
 use super::keys::Searched;
 use super::*;
 
-/// A history from lines `CALLED RETURNED WHAT`: times are places in the history, `-` is a call that
-/// never returned, `!` one that failed. What: `put k v @r`, `get k = v @r mod m`, `get k none @r`,
-/// `stale …` (serializable), `del k N @r`.
+/// Parses a history from lines of the form `CALLED RETURNED OPERATION`. Times are positions in the
+/// history. `RETURNED` may be `-` (never returned), `!` (failed) or `?` (unknown). Operations are
+/// `put k v @r`, `get k = v @r modM`, `get k none @r`, `stale …` (serializable) and `del k N @r`.
 fn history(text: &str) -> Vec<HistoryRecord> {
     let mut records: Vec<(u64, HistoryRecord)> = Vec::new();
     for (number, line) in (1..).zip(text.lines().map(str::trim).filter(|line| !line.is_empty())) {
@@ -105,7 +105,7 @@ fn good(text: &str) {
     assert!(by_search(text).expect("linearizable").undecided == 0);
 }
 
-/// Bad in its revisions, and as a history of values too.
+/// Asserts that both the revision checker and the search reject a history.
 #[track_caller]
 fn bad(text: &str, because: &str) {
     only_revisions_tell(text, because);
@@ -118,12 +118,12 @@ fn only_revisions_tell(text: &str, because: &str) {
     assert!(explanation.contains(because), "{explanation}");
 }
 
-/// Proves: what a single store can answer is accepted, unknown outcomes included.
+/// Proves: histories that a single store could produce are accepted, even with unknown outcomes.
 #[test]
 fn histories_known_good() {
     good("");
     good("1 2 put x 1 @2\n3 4 get x = 1 @2 mod2\n5 6 get y none @2");
-    // Concurrent with the write: before or after it.
+    // A read concurrent with a write may see the old or the new value.
     good("1 9 put x 1 @2\n2 3 get x none @1\n4 5 get x = 1 @2 mod2");
     // An unknown write may never happen, or happen late.
     good("1 ? put x 1\n3 4 get x none @1\n5 6 get x none @1");
@@ -132,30 +132,30 @@ fn histories_known_good() {
     good("1 ? put x 1\n3 4 del x 1 @3\n5 6 get x none @3");
     // An unknown delete.
     good("1 2 put x 1 @2\n3 ? del x 0\n5 6 get x none @3\n7 8 put x 2 @4\n9 10 get x = 2 @4 mod4");
-    // Deletes of nothing have no revision of their own.
+    // Deleting a missing key doesn't create a revision.
     good("1 2 del x 0 @1\n3 4 put x 1 @2\n5 6 del x 1 @3\n7 8 del x 0 @3");
-    // A stale read shows what was.
+    // A stale read shows an earlier state.
     good("1 2 put x 1 @2\n3 4 put x 2 @3\n5 6 stale x = 1 @2 mod2\n7 8 stale x none @1");
-    // What failed has not happened.
+    // A failed write has no effect.
     good("1 ! put x 1\n3 4 get x none @1");
 }
 
-/// Proves: each sentence of `revisions` is judged.
+/// Proves: each rule listed in `revisions` is enforced.
 #[test]
 fn histories_known_bad() {
-    // A stale linearizable read: acknowledged, but not seen.
+    // A linearizable read misses an acknowledged write.
     bad("1 2 put x 1 @2\n3 4 get x none @1", "had been answered with revision 2");
     bad(
         "1 2 put x 1 @2\n3 4 put x 2 @3\n5 6 get x = 1 @2 mod2",
         "had been answered with revision 3",
     );
-    // Reads that go back, while the write is still under way.
+    // Reads go back in time while the write is still in progress.
     bad("1 9 put x 1 @2\n2 3 get x = 1 @2 mod2\n4 5 get x none @1", "answered with revision 2");
-    // A lost write: its revision is there, its effect is not.
+    // A lost write: the revision advanced, but the change is missing.
     bad("1 2 put x 1 @2\n3 4 get x none @2", "changed at revision 2");
     bad("1 2 put x 1 @2\n3 4 del x 0 @2", "changed at revision 2");
     bad("1 2 put x 1 @2\n3 4 put x 2 @3\n5 6 get x = 1 @3 mod2", "changed at revision 3");
-    // A value from nowhere, from a failed write, or from one to come.
+    // A value that was never written, whose write failed, or whose write starts later.
     bad("1 2 get x = 1 @2 mod2", "no put can have done that");
     bad("1 ! put x 1\n3 4 get x = 1 @2 mod2", "no put can have done that");
     bad("1 2 get x = 1 @2 mod2\n3 - put x 1", "no put can have done that");
@@ -169,7 +169,7 @@ fn histories_known_bad() {
     bad("1 2 del x 1 @2", "nobody had put it");
 }
 
-/// Proves: what values alone cannot tell, revisions do.
+/// Proves: revisions expose contradictions that values alone don't.
 #[test]
 fn revisions_that_contradict() {
     only_revisions_tell("1 2 put x 1 @2\n3 4 put y 1 @2", "both wrote at revision 2");
@@ -180,7 +180,7 @@ fn revisions_that_contradict() {
         "1 2 put x 1 @2\n3 4 put y 2 @3\n5 6 get x = 1 @3 mod3",
         "two stories of revision 3",
     );
-    // An effect before its cause: the second put began when revision 3 had been told of.
+    // An effect before its cause: the put of `x` started after revision 3 was reported.
     only_revisions_tell(
         "1 2 put y 1 @2\n3 4 put y 2 @3\n5 - put x 1\n6 7 put y 3 @4\n8 9 get x = 1 @4 mod2",
         "two stories of revision 2",
@@ -204,7 +204,7 @@ fn revisions_that_contradict() {
     );
 }
 
-/// Proves: an answer says with its revisions what happened to its key in between.
+/// Proves: a key's creation revision and version restart after a deletion.
 #[test]
 fn a_key_has_one_life_at_a_time() {
     let deleted = "1 2 put x 1 @2\n3 4 del x 1 @3\n5 6 put x 2 @4\n";
@@ -221,7 +221,7 @@ mod against_stateright {
 
     use crate::search::{Finding, Model, Timed, search};
 
-    /// A register of numbers, 0 at first: what stateright's `Register` is.
+    /// A numeric register that starts at 0, like stateright's `Register`.
     struct Number;
 
     #[derive(Clone, Copy, Debug, PartialEq)]
@@ -246,7 +246,7 @@ mod against_stateright {
         }
     }
 
-    /// A random history of up to four threads, told to both; some calls never return.
+    /// Runs both checkers on a random history of up to four threads. Some calls never return.
     fn one_history(seed: u64) -> (Finding, bool) {
         let mut random = testkit::Random::new(seed);
         let threads = 2 + random.below(3);
@@ -260,7 +260,7 @@ mod against_stateright {
                 None => {
                     let operation = match random.below(2) {
                         0 => Op::Write(1 + random.below(3) as u8),
-                        // What it reads is drawn now and told when it returns.
+                        // Choose the read's result now, and report it when the read returns.
                         _ => Op::Read(random.below(4) as u8),
                     };
                     let asked = match operation {
@@ -281,13 +281,13 @@ mod against_stateright {
                 }
             }
         }
-        // A read that was never answered says nothing, whatever was drawn for it.
+        // An unanswered read doesn't constrain the order.
         timed.retain(|t| t.returned.is_some() || matches!(t.operation, Op::Write(_)));
         (search(&Number, &timed, 1_000_000), tester.is_consistent())
     }
 
-    /// Proves: the search says what stateright's tester says, of 1,000 random histories (or as many
-    /// as `RAFT_LAB_HISTORIES` asks for), good and bad ones in comparable numbers.
+    /// Proves: the search agrees with stateright on 1,000 random histories, with similar numbers of
+    /// good and bad ones. `RAFT_LAB_HISTORIES` overrides the count.
     #[test]
     fn a_thousand_random_histories() {
         let asked = std::env::var("RAFT_LAB_HISTORIES").ok();

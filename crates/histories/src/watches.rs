@@ -1,18 +1,16 @@
-//! What etcd promises to those who watch, held against everything that was told to anybody.
+//! Checks etcd's watch guarantees against everything that clients observed.
 //!
-//! - *Ordered*: revisions grow from answer to answer, and never fall within one.
-//! - *Unique*: nothing is told twice, not by the next server either.
-//! - *Reliable*: from where it began to the last revision that it was told, no change of its keys is
-//!   left out, as far as changes are known.
-//! - *Atomic*: all that a revision changed of its keys comes in one answer, or in its pieces.
-//! - *Resumable*: whoever goes on at another server, or begins at an old revision, misses nothing.
-//! - *Bookmarkable*: a report of progress comes after all that it stands for.
-//! - What is told has happened: the same pairs at the same revisions to everybody, and as the store
-//!   has them; `prev_kv` is the pair before.
-//! - A watch that compaction has overtaken ends, and says so, rather than leave out what is gone.
+//! - *Ordered*: revisions increase between responses, and never decrease within one.
+//! - *Unique*: no event is delivered twice, even after switching servers.
+//! - *Reliable*: no known change is skipped between the start revision and the latest event.
+//! - *Atomic*: all events of a revision arrive in one response, or in its fragments.
+//! - *Resumable*: a watch that switches servers, or starts at an old revision, misses nothing.
+//! - *Bookmarkable*: a progress notification follows all events up to its revision.
+//! - Events agree between watches and with the store. `prev_kv` is the previous pair.
+//! - If compaction removes events that a watch still needs, the watch is cancelled.
 //!
-//! What is known comes from the watchers themselves, from acknowledged writes, and, at the end of a
-//! run, from a store that has everything: see [`Settled`].
+//! Known changes come from watch events, acknowledged writes and, at the end of a run, a fully
+//! up-to-date store: see [`Settled`].
 
 use std::collections::BTreeMap;
 
@@ -30,26 +28,26 @@ use super::{End, Misfit, Operation};
 
 type Verdict = Result<(), Misfit>;
 
-/// A run that has come to its end and got well: one server's store has all that was ever committed.
+/// The end of a run after recovery, when the leader's store holds every committed change.
 #[derive(Clone, Copy, Debug)]
 pub struct Settled<'a> {
     /// The leader's store.
     pub store: &'a Store,
-    /// Whether all that is on its way to clients has arrived.
+    /// Whether all messages to clients have arrived.
     pub quiet: Quiet<'a>,
 }
 
-/// Whether there is anything left to be told.
+/// Whether all watch responses have been delivered.
 #[derive(Clone, Copy, Debug)]
 pub enum Quiet<'a> {
-    /// Something may be on its way.
+    /// Responses may still be in flight.
     No,
-    /// These watch, and must have been told everything by now.
+    /// These watches are active and must have received every event by now.
     Yes(&'a [CallId]),
 }
 
-/// The leader's store, if it has applied all that was ever committed: it has committed an entry of its
-/// own term, and so all before that (Raft §5.4.2).
+/// The leader's store, if it has applied every committed entry. That holds once the leader has
+/// applied an entry of its own term and reached its commit index (Raft §5.4.2).
 pub fn settled_store(cluster: &Cluster) -> Option<(NodeId, &Store)> {
     let leader = cluster.leader()?;
     let member = cluster.node(leader).member()?;
@@ -59,10 +57,10 @@ pub fn settled_store(cluster: &Cluster) -> Option<(NodeId, &Store)> {
     (is_own && is_whole).then(|| (leader, member.store()))
 }
 
-/// Judges all watches of a history.
+/// Checks all watches of a history.
 ///
 /// # Errors
-/// Says which watch was told what, and why that is wrong.
+/// Names the watch and the guarantee that it broke.
 pub fn check(operations: &[Operation], end: Option<Settled<'_>>) -> Verdict {
     let mut truth = Truth::new(operations);
     if let Some(end) = end {
@@ -86,7 +84,7 @@ pub fn check(operations: &[Operation], end: Option<Settled<'_>>) -> Verdict {
     Ok(())
 }
 
-/// A change of one key, as far as it is known.
+/// A known change of one key.
 #[derive(Clone, Debug)]
 struct Known {
     kind: EventKind,
@@ -94,15 +92,15 @@ struct Known {
     kv: Option<KeyValue>,
 }
 
-/// All that is known to have happened.
+/// All known changes of the store.
 #[derive(Debug)]
 struct Truth {
     changes: BTreeMap<i64, BTreeMap<Bytes, Known>>,
-    /// From here …
+    /// First revision of the range in which `changes` is complete.
     whole_from: i64,
-    /// … to here nothing else has happened.
+    /// Last revision of that range.
     whole_to: i64,
-    /// What may have been compacted, and since when.
+    /// Start position and revision of each compaction that may have succeeded.
     compactions: Vec<(u64, i64)>,
 }
 
@@ -111,7 +109,7 @@ fn wrong(call: CallId, what: &str) -> Verdict {
 }
 
 impl Truth {
-    /// What was acknowledged.
+    /// Collects the acknowledged writes.
     fn new(operations: &[Operation]) -> Truth {
         let mut truth = Truth {
             changes: BTreeMap::new(),
@@ -131,7 +129,7 @@ impl Truth {
                 let (key, kind) = match change {
                     Change::Put { key, .. } => (key, EventKind::Put),
                     Change::Delete { key, range_end: None } => (key, EventKind::Delete),
-                    // Which keys there were is not known.
+                    // The response doesn't say which keys in the range existed.
                     Change::Delete { .. } => continue,
                 };
                 truth.changes.entry(revision).or_default().insert(key, Known { kind, kv: None });
@@ -203,7 +201,7 @@ impl Truth {
         Ok(())
     }
 
-    /// The changes of these revisions that a watch is to be told.
+    /// The changes in this revision range that a watch must receive.
     fn of<'t>(
         &'t self,
         watch: &'t WatchRequest,
@@ -217,27 +215,27 @@ impl Truth {
             };
             covers(&watch.key, watch.range_end.as_ref(), key) && !filtered
         };
-        // An empty range panics.
+        // `BTreeMap::range` panics if the start is after the end.
         let range = (from <= to).then(|| self.changes.range(from..=to)).into_iter().flatten();
         range.flat_map(move |(at, keys)| {
             keys.iter().filter(move |(key, known)| asked(key, known)).map(|(key, _)| (*at, key))
         })
     }
 
-    /// Whether a compaction at this revision or a later one may have been done by then.
+    /// Whether a compaction at or above this revision may have run before position `by`.
     fn may_be_compacted(&self, revision: i64, by: u64) -> bool {
         self.compactions.iter().any(|(called, at)| *called < by && *at >= revision)
     }
 }
 
-/// Follows one watch from answer to answer.
+/// Checks the responses of one watch in order.
 struct Follower<'a> {
     call: CallId,
     watch: &'a WatchRequest,
     truth: &'a Truth,
-    /// Everything before has been told; none as long as it is not known where it began.
+    /// Next expected revision. `None` until the start revision is known.
     next: Option<i64>,
-    /// Pieces of an answer that is not complete.
+    /// Events from the fragments of an incomplete response.
     pieces: Vec<Event>,
 }
 
@@ -278,7 +276,7 @@ impl<'a> Follower<'a> {
 
     fn told(&mut self, at: u64, response: &WatchResponse) -> Verdict {
         if response.created {
-            // It comes again from every server that it goes on to.
+            // Each server that the watch switches to sends `created` again.
             self.next.get_or_insert(response.revision.0 + 1);
         }
         let Some(next) = self.next else {
@@ -341,7 +339,7 @@ impl<'a> Follower<'a> {
         Ok(())
     }
 
-    /// What is told of one key.
+    /// Checks a single event.
     fn one(&self, event: &Event, at: u64) -> Verdict {
         let Event { kind, kv, prev_kv } = event;
         let (key, revision) = (&kv.key, kv.mod_revision.0);
@@ -381,7 +379,7 @@ impl<'a> Follower<'a> {
         self.truth.changes.get(&revision).is_some_and(|at| at.contains_key(key))
     }
 
-    /// At the end of a quiet run everything has been told.
+    /// Checks that the watch has received every event by the end of the run.
     fn has_all(&self, store: &Store) -> Verdict {
         let Some(next) = self.next else { return Ok(()) };
         match self.truth.of(self.watch, next, store.revision().0).next() {

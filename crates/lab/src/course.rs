@@ -1,4 +1,4 @@
-//! `lab lessons`: what authors and teachers do with the folder of a course.
+//! `lab lessons`: commands for course authors and teachers.
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -23,81 +23,81 @@ const PRINT: Kind = Kind {
     matches: |file| lessons::is_teachers_print(&output::start(file, 100_000)),
 };
 
-/// The commands.
+/// Subcommands of `lab lessons`.
 #[derive(Subcommand)]
 pub enum Command {
-    /// Proves lessons: goals, solutions, claims, links.
+    /// Checks the goals, solutions, claims and links of lessons.
     Check {
-        /// Slugs; none is every lesson.
+        /// Slugs of the lessons to check. Default: all lessons.
         lessons: Vec<String>,
-        /// Where lessons are.
+        /// Folder that contains the lessons.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
     },
     /// Creates a lesson from a template that passes all checks.
     New {
-        /// Its name in addresses: `odd-or-even`.
+        /// The lesson's name in URLs, such as `odd-or-even`.
         slug: String,
         /// Starts with one goal and no questions.
         #[arg(long)]
         short: bool,
-        /// Where lessons are.
+        /// Folder that contains the lessons.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
     },
-    /// Packs a lesson into one file or a link, which any Raft Lab site opens.
+    /// Packs a lesson into a file or a link that any Raft Lab site can open.
     Pack {
-        /// The lesson.
+        /// Slug of the lesson to pack.
         slug: String,
-        /// Where lessons are.
+        /// Folder that contains the lessons.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
-        /// Prints a link to the site at this address, instead of writing a file.
+        /// Prints a link to the site at this URL instead of writing a file.
         #[arg(long, value_name = "ADDRESS")]
         link: Option<String>,
-        /// Whether it may replace any file.
+        /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
     },
     /// Writes the course as one page for teachers, with solutions and answers.
     Print {
-        /// Where lessons are.
+        /// Folder that contains the lessons.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
-        /// The page.
+        /// HTML file to write.
         #[arg(long, default_value = "teacher.html")]
         out: PathBuf,
-        /// Whether it may replace any file.
+        /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
     },
-    /// Replays the work that readers have handed in, and says who reached which goal.
+    /// Replays submitted homework and reports which goals each student reached.
     ///
-    /// Exit status: 0; 1 if a file doesn't prove what it claims.
+    /// Exit status: 0 on success, 1 if a file doesn't prove what it claims.
     Verify {
-        /// Files, or folders with files.
+        /// Submitted files, or folders that contain them.
         #[arg(required = true)]
         files: Vec<PathBuf>,
-        /// Where lessons are.
+        /// Folder that contains the lessons.
         #[arg(long, default_value = "lessons")]
         folder: PathBuf,
-        /// Counts only this lesson. May be given several times.
+        /// Counts only this lesson. Can be repeated.
         #[arg(long, value_name = "SLUG")]
         lesson: Vec<String>,
         /// Writes a table of the whole class to this file.
         #[arg(long, value_name = "FILE")]
         csv: Option<PathBuf>,
-        /// Whether it may replace any file.
+        /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
     },
 }
 
 impl Command {
-    /// Runs the command. Returns false if what it checked has mistakes.
+    /// Runs the command. Returns false if a check found errors.
     ///
     /// # Errors
-    /// It could not do its work.
+    /// The input is invalid, or a file can't be read or written.
     pub fn run(self, said: &mut impl Write) -> io::Result<bool> {
         match self {
             Command::Check { lessons, folder } => {
@@ -166,7 +166,8 @@ fn pack(
     writeln!(said, "{site}/open-lesson.html{fragment}")
 }
 
-/// The folder of a course: here, or beside this program, where archives have Raft Lab's lessons.
+/// Finds a course in the current directory, or next to the executable, where release archives put
+/// the built-in lessons.
 fn find(folder: PathBuf) -> io::Result<PathBuf> {
     let beside = std::env::current_exe()?.canonicalize()?.with_file_name(&folder);
     let missing = format!("there is no folder {}: name the course with --folder", folder.display());

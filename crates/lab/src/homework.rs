@@ -1,4 +1,4 @@
-//! `lab lessons verify`: replays the work that a class has handed in, and says who reached what.
+//! `lab lessons verify`: replays a class's homework and reports which goals each student reached.
 //!
 //! `work` reads a file, `marks` replays it, and `report` writes the text and the table.
 
@@ -19,24 +19,24 @@ use crate::output::{self, Overwrite};
 /// What to verify.
 #[derive(Debug)]
 pub struct VerifyOptions {
-    /// Files that were handed in, or folders with such files.
+    /// Submitted files, or folders that contain them.
     pub files: Vec<PathBuf>,
-    /// IDs of the lessons that were set. Empty: those that the files have.
+    /// IDs of the assigned lessons. If empty, every lesson found in the files counts.
     pub only: Vec<String>,
-    /// Where the table is written.
+    /// Path of the CSV file to write.
     pub csv: Option<PathBuf>,
-    /// Whether the table may replace any file.
+    /// The `--force` flag.
     pub overwrite: Overwrite,
 }
 
-/// Levels of folders that are searched. Learning platforms make a folder for each person.
+/// Maximum folder depth to search. Learning platforms create a folder for each student.
 const DEPTH_MAX: usize = 3;
 
 /// Verifies the files. Returns whether every one of them proves what it claims.
 ///
 /// # Errors
-/// The course lacks a lesson that was asked for, there is no file, or output cannot be written.
-/// An earlier table stays if a file cannot be opened, or if none has any work.
+/// A requested lesson doesn't exist, there are no files, or the output can't be written. An
+/// existing table is kept if a file can't be opened, or if no file contains work.
 pub fn verify(
     course: &[LessonData],
     options: &VerifyOptions,
@@ -53,7 +53,7 @@ pub fn verify(
     for path in &options.files {
         collect(path, 0, &mut files)?;
     }
-    // The table of an earlier call may be among them.
+    // Skip tables written by earlier runs of this command.
     files.retain(|file| file.extension().is_none_or(|it| it != "csv") && !TABLE.has(file));
     if files.is_empty() {
         return Err(io::Error::other("there is no file to verify"));
@@ -71,7 +71,7 @@ pub fn verify(
             || sheets.iter().any(|sheet| sheet.marks.keys().any(|(id, _)| *id == lesson.id))
     };
     let lessons: Vec<_> = course.iter().filter(is_set).collect();
-    // Otherwise the whole class would fail.
+    // With the wrong course, every student would fail.
     if lessons.is_empty() && sheets.iter().any(|sheet| !sheet.marks.is_empty()) {
         return Err(io::Error::other(
             "this work is for another course: name that one with --folder",
@@ -90,7 +90,7 @@ pub fn verify(
     Ok(sheets.iter().all(|sheet| !sheet.has_failed()))
 }
 
-/// Adds a file, or the files of a folder in the order of their names, without hidden ones.
+/// Adds a file, or a folder's files sorted by name. Skips hidden files.
 fn collect(path: &Path, depth: usize, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !path.is_dir() || depth == DEPTH_MAX {
         files.push(path.to_owned());

@@ -1,11 +1,11 @@
-//! What runs on the command line: everything that the program `lab` does.
+//! Implements the `lab` command.
 //!
-//! It knows files, processes and real time, and everything below it. It knows no page.
+//! This crate handles files, processes and real time. It contains no browser code.
 //!
-//! A reader starts at [`run`]: a script goes in, its transcript comes out. [`engine`] runs the same
-//! script on a real etcd cluster, [`repl`] asks for its lines one by one, and [`fuzz`] draws them. [`link`]
-//! packs a session into an address, [`site`] publishes a course, and [`homework`] marks a class.
-//! [`output`] keeps them from replacing people's files.
+//! Start reading at [`run`], which turns a script into a transcript. [`engine`] runs the same
+//! script on a real etcd cluster, [`repl`] reads lines interactively, and [`fuzz`] generates them.
+//! [`link`] packs a session into a URL, [`site`] publishes a course, and [`homework`] grades a
+//! class's work. [`output`] keeps these commands from overwriting users' files.
 
 pub mod course;
 pub mod engine;

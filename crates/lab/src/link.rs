@@ -1,6 +1,7 @@
-//! Links: a session packed into the fragment of an address, and taken out again.
+//! Packs a session into a URL fragment, and unpacks it.
 //!
-//! [`lab_core::link`] writes and judges the text; the page has the browser deflate it.
+//! [`lab_core::link`] formats and validates the text. This module compresses it; the page uses the
+//! browser for that.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
@@ -11,8 +12,7 @@ use lab_core::session::{Opening, Session};
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
 
-/// Runs a script to its end, or a saved session to the event at which it was saved, and writes it
-/// down.
+/// Builds a link's contents by running a script to its end, or a saved session to its saved event.
 ///
 /// # Errors
 /// The script is invalid or never ends, or a saved session replays differently.
@@ -27,7 +27,7 @@ pub fn make(opening: Opening, script: &str, place: &str, view: &str) -> Result<S
     Ok(Shared::of(&session, place, view))
 }
 
-/// Packs a session into the fragment of an address.
+/// Packs a session into a URL fragment.
 ///
 /// # Errors
 /// The fragment is too long.
@@ -45,7 +45,7 @@ pub(crate) fn fragment(prefix: &str, text: &str) -> Result<String, LinkError> {
     Ok(fragment)
 }
 
-/// Takes a session out of the fragment of an address.
+/// Unpacks a session from a URL fragment.
 ///
 /// # Errors
 /// The fragment does not come from this lab, or it is damaged or too large.

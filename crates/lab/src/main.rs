@@ -1,4 +1,4 @@
-//! The command `lab`: scripts, lessons and checks without a screen.
+//! The `lab` command: runs scripts, checks lessons and builds course sites.
 
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -16,7 +16,7 @@ use lab_core::session::Opening;
 use sim::member::Release;
 use sim::member::raft_core::Rule;
 
-/// A real Raft and etcd-like cluster in a box.
+/// Runs Raft Lab's scripts, lessons and checks from the command line.
 #[derive(Parser)]
 #[command(name = "lab", version)]
 struct Arguments {
@@ -28,40 +28,40 @@ struct Arguments {
 enum Command {
     /// Runs a script and prints its transcript.
     Run(Run),
-    /// Asks for lines and runs each, on a cluster that stands still in between.
+    /// Starts an interactive prompt. The simulated cluster is paused while you type.
     Repl {
-        /// Size of the cluster.
+        /// Number of nodes in the cluster.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
         nodes: u8,
-        /// Seed of the random generator.
+        /// Random seed.
         #[arg(long, default_value_t = 1)]
         seed: u64,
     },
-    /// Ends what `lab run --engine etcd` started; it starts this itself.
+    /// Cleans up after `lab run --engine etcd`, which starts this command itself.
     #[cfg(unix)]
     #[command(hide = true)]
     StandGuard {
-        /// Removed in the end.
+        /// The run's temporary folder, which is removed at the end.
         folder: PathBuf,
     },
     /// Creates, checks, packs and prints lessons, and verifies homework.
     #[command(subcommand)]
     Lessons(lab::course::Command),
-    /// Makes a static site of a course of your own.
+    /// Builds and previews a static site for your own course.
     #[cfg(feature = "preview")]
     #[command(subcommand)]
     Site(lab::site::Command),
-    /// Looks for a run that breaks something; prints it as a script that `lab run` replays.
+    /// Searches for a failing run, and prints it as a script that `lab run` can replay.
     ///
-    /// Every seed draws its own cluster, faults and clients. Exit status: 0; 3 if something broke;
-    /// 1 if some fault never struck, so that the run says nothing about it.
+    /// Each seed generates its own cluster, faults and clients. Exit status: 0 on success, 3 if a
+    /// run failed, 1 if some kind of fault never took effect and so went untested.
     Fuzz(Fuzz),
-    /// Makes links to a session, and takes them apart.
+    /// Creates and opens links to sessions.
     #[command(subcommand)]
     Link(Link),
-    /// Prints the trace hash of a run for each seed, to compare builds by.
+    /// Prints the trace hash of each seed's run, for comparing builds.
     Hash {
-        /// Seeds, the last one included: `1..50`.
+        /// Inclusive range of seeds, such as `1..50`.
         #[arg(long, value_parser = seeds)]
         seeds: (u64, u64),
     },
@@ -69,51 +69,53 @@ enum Command {
 
 #[derive(Subcommand)]
 enum Link {
-    /// Runs a script to its end and prints a link to that moment: what follows the page's address.
+    /// Runs a script and prints a link to its final state. Append the output to the page's URL.
     ///
-    /// A session that was saved leads to the moment at which it was.
+    /// For a saved session, the link opens at the moment when it was saved.
     Make {
-        /// Size of the cluster, unless the script says.
+        /// Number of nodes, unless the script sets it.
         #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
         nodes: u8,
-        /// Seed of the random generator, unless the script sets one.
+        /// Random seed, unless the script sets one.
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// The page that it opens: a lesson, or `sandbox`.
+        /// Page that the link opens: a lesson's slug, or `sandbox`.
         #[arg(long, default_value = "sandbox")]
         place: String,
-        /// What it shows there: `panel=logs speed=1/5`.
+        /// View settings for that page, such as `panel=logs speed=1/5`.
         #[arg(long, default_value = "")]
         view: String,
-        /// The script; `-` is standard input.
+        /// Script file, or `-` for standard input.
         #[arg(default_value = "-")]
         script: PathBuf,
     },
-    /// Prints the script that is in a link. `lab run` runs it.
+    /// Prints the script stored in a link, ready for `lab run`.
     Open {
-        /// The link, or what of it begins with `#v1.`.
+        /// The whole link, or just the part that starts with `#v1.`.
         link: String,
     },
 }
 
 #[derive(clap::Args)]
 struct Run {
-    /// Size of the cluster.
+    /// Number of nodes in the cluster.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
     nodes: u8,
-    /// Seed of the random generator.
+    /// Random seed.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Release of etcd, unless the script says: 3.5, 3.6, 3.7 or 3.5.1; otherwise the newest.
+    /// etcd release to simulate, unless the script sets one: 3.5, 3.6, 3.7 or 3.5.1. Default: the
+    /// latest.
     #[arg(long, value_parser = release)]
     etcd: Option<Release>,
-    /// What the script runs on.
+    /// Cluster to run the script on.
     #[arg(long, value_enum, default_value = "sim")]
     engine: Engine,
     /// Writes every event to this file, as JSON lines.
     #[arg(long)]
     trace: Option<PathBuf>,
-    /// Writes the servers' own logs to this file, as etcd has them, each line after its node's name.
+    /// Writes the servers' logs to this file in etcd's format, prefixing each line with the node
+    /// name.
     #[arg(long)]
     log: Option<PathBuf>,
     /// Writes every call and return to this file, as JSON lines.
@@ -121,38 +123,38 @@ struct Run {
     history: Option<PathBuf>,
     #[command(flatten)]
     overwrite: Overwrite,
-    /// Writes remarks to standard error.
+    /// Writes the lab's remarks, such as leader changes, to standard error.
     #[arg(short, long)]
     verbose: bool,
-    /// The script; `-` is standard input.
+    /// Script file, or `-` for standard input.
     #[arg(default_value = "-")]
     script: PathBuf,
 }
 
 #[derive(clap::Args)]
 struct Fuzz {
-    /// Seeds, the last one included: `1..50`. Otherwise 1..100, or as many as there is time for.
+    /// Inclusive range of seeds, such as `1..50`. Default: 1..100, or unlimited with `--minutes`.
     #[arg(long, value_parser = seeds)]
     seeds: Option<(u64, u64)>,
-    /// Begins no seed after so many minutes.
+    /// Stops starting new seeds after this many minutes.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     minutes: Option<u32>,
-    /// Events of each seed before all faults end.
+    /// Number of events per seed before all faults end.
     #[arg(long, default_value_t = 20_000)]
     steps: u64,
-    /// Size of all clusters; otherwise each seed draws its own.
+    /// Number of nodes in every cluster. Default: each seed picks its own.
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=7))]
     nodes: Option<u8>,
-    /// A rule of Raft to leave out, to see that it is noticed. May be given several times.
+    /// Disables a Raft rule, to check that the fuzzer notices. Can be repeated.
     #[arg(long, value_parser = rule, value_name = "RULE")]
     disable: Vec<Rule>,
-    /// Seeds that run at a time; otherwise as many as there are processors.
+    /// Number of seeds to run in parallel. Default: the number of processors.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
     jobs: Option<u32>,
-    /// Scripts that may be tried to shrink one that breaks something.
+    /// Maximum number of attempts when shrinking a failing script.
     #[arg(long, default_value_t = 2_000)]
     shrink_tries: u32,
-    /// Prints what each seed draws, as a script that `lab run` replays, and judges nothing.
+    /// Prints each seed's script for `lab run`, instead of reporting failures.
     #[arg(long, conflicts_with = "minutes")]
     print: bool,
 }
@@ -169,7 +171,7 @@ fn release(name: &str) -> Result<Release, String> {
     Release::named(name).ok_or_else(|| "expected 3.5, 3.6, 3.7 or 3.5.1".to_owned())
 }
 
-/// `1..50`, both included.
+/// Parses an inclusive range such as `1..50`.
 fn seeds(text: &str) -> Result<(u64, u64), String> {
     let expected = || format!("expected two numbers like 1..50, not {text:?}");
     let (first, last) = text.split_once("..").ok_or_else(expected)?;
@@ -188,7 +190,7 @@ fn main() -> ExitCode {
     let arguments = Arguments::parse();
     match execute(arguments.command) {
         Ok(status) => ExitCode::from(status),
-        // Whoever reads the transcript has had enough (`lab run … | head`).
+        // The reader closed the pipe, as in `lab run … | head`.
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("lab: {error}");

@@ -1,8 +1,8 @@
 //! Decides which files `lab` may replace.
 //!
-//! A command replaces its own earlier output, which it knows by the content. It refuses to replace
-//! an input or any other file, unless `--force` is given. Empty files, devices and pipes are always
-//! writable. Commands check all their files before they write the first.
+//! A command may replace its own earlier output, which it recognises by content. Replacing an input
+//! or any other file needs `--force`. Empty files, devices and pipes are always writable. Commands
+//! check all their output files before writing any.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -10,10 +10,10 @@ use std::path::{Path, PathBuf};
 
 use same_file::is_same_file;
 
-/// What a command does with a file that isn't its own earlier output.
+/// Whether a command may replace files other than its own earlier output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::Args)]
 pub struct Overwrite {
-    /// Replaces files that this command didn't write, too.
+    /// Overwrites existing files even if this command didn't create them.
     #[arg(long)]
     pub force: bool,
 }
@@ -21,7 +21,7 @@ pub struct Overwrite {
 /// A kind of file that a command writes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Kind {
-    /// Its name in a sentence: "a table from `lab lessons verify`".
+    /// Description for error messages, such as "a table from `lab lessons verify`".
     pub(crate) name: &'static str,
     /// Whether a file is of this kind.
     pub(crate) matches: fn(File) -> bool,
@@ -60,7 +60,7 @@ impl Overwrite {
     /// Writes a file of this kind, if [`Overwrite::check`] allows it.
     ///
     /// # Errors
-    /// It doesn't, or the file can't be written.
+    /// The check fails, or the file can't be written.
     pub(crate) fn write(self, path: &Path, kind: Kind, data: impl AsRef<[u8]>) -> io::Result<()> {
         self.check(path, kind, &[])?;
         let mut file = open(path)?;
@@ -74,12 +74,12 @@ pub(crate) fn has_content(path: &Path) -> bool {
     !is_stream(path) && fs::metadata(path).is_ok_and(|it| it.is_file() && it.len() > 0)
 }
 
-/// Whether `path` names a stream that the shell has opened, which may lead to a file.
+/// Whether `path` names a stream opened by the shell, which may be redirected to a file.
 fn is_stream(path: &Path) -> bool {
     ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"].iter().any(|it| path.starts_with(it))
 }
 
-/// Whether two paths lead to one regular file.
+/// Whether two paths refer to the same regular file.
 pub(crate) fn is_same(one: &Path, other: &Path) -> bool {
     // Opening a pipe could block.
     let is_regular = |path: &Path| path.is_file() && !is_stream(path);
@@ -89,16 +89,16 @@ pub(crate) fn is_same(one: &Path, other: &Path) -> bool {
 /// Opens a file for writing, and keeps its content until [`clear`] is called.
 ///
 /// # Errors
-/// It can't be opened. The error names it.
+/// The file can't be opened. The error includes its path.
 pub(crate) fn open(path: &Path) -> io::Result<File> {
     let file = OpenOptions::new().create(true).write(true).append(is_stream(path)).open(path);
     file.map_err(|error| named(path, &error))
 }
 
-/// Empties a file from [`open`].
+/// Truncates a file returned by [`open`].
 ///
 /// # Errors
-/// It can't be written.
+/// The file can't be written.
 pub(crate) fn clear(file: &File, path: &Path) -> io::Result<()> {
     if has_content(path) { file.set_len(0) } else { Ok(()) }
 }
@@ -106,12 +106,12 @@ pub(crate) fn clear(file: &File, path: &Path) -> io::Result<()> {
 /// The first bytes of a file, as text.
 pub(crate) fn start(file: File, bytes: u64) -> String {
     let mut start = Vec::new();
-    // A file that can't be read is of no kind.
+    // An unreadable file gives empty text, which matches no kind.
     let _ = file.take(bytes).read_to_end(&mut start);
     String::from_utf8_lossy(&start).trim_start_matches('\u{feff}').to_owned()
 }
 
-/// An error about a file.
+/// Adds a file's path to an error.
 pub(crate) fn named(path: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("{}: {error}", path.display()))
 }

@@ -1,7 +1,8 @@
-//! `lab repl`: a prompt on the simulator, in a terminal of one's own.
+//! `lab repl`: an interactive prompt for the simulator.
 //!
-//! It takes the same lines as a script and prints the same of them. Virtual time passes while a line
-//! needs it, as fast as the machine goes, and stands still while one types; `advance 1s` lets it pass.
+//! The prompt accepts the same lines as a script, and prints the same output. Virtual time advances
+//! as fast as possible while a line runs, and stops while you type. Use `advance 1s` to let time
+//! pass.
 
 use std::io::{self, Write};
 
@@ -15,10 +16,10 @@ use script::{complete, wants_more};
 
 use crate::run::{EXIT_OK, EXIT_UNSAFE, Remarks, print_output};
 
-/// Events between two looks at whether a line has ended.
+/// Number of events to run between checks for a finished line.
 const SLICE: u32 = 4_096;
 
-/// What the line editor asks of the lab.
+/// Provides completion and multi-line input to the line editor.
 #[derive(Helper, Highlighter, Hinter)]
 struct Words;
 
@@ -39,7 +40,7 @@ impl Completer for Words {
 
 impl Validator for Words {
     fn validate(&self, context: &mut ValidationContext<'_>) -> rustyline::Result<ValidationResult> {
-        // A here-document without its end, or a backslash at the end of the line.
+        // Input continues after an unfinished here-document or a trailing backslash.
         match wants_more(context.input()) {
             true => Ok(ValidationResult::Incomplete),
             false => Ok(ValidationResult::Valid(None)),
@@ -47,8 +48,8 @@ impl Validator for Words {
     }
 }
 
-/// Asks for lines until there are no more (Ctrl-D), runs each on a cluster of `nodes` nodes, and
-/// returns the exit status: 0; 3 if a safety property broke.
+/// Reads and runs lines until Ctrl-D, on a cluster of `nodes` nodes. Returns exit status 0, or 3
+/// after a safety violation.
 ///
 /// # Errors
 /// The terminal cannot be read or written.
@@ -77,15 +78,15 @@ pub fn repl(nodes: u8, seed: u64, out: &mut dyn Write) -> io::Result<u8> {
     Ok(EXIT_OK)
 }
 
-/// Runs a line, prints what came of it and of the jobs in the background, and says how many entries
-/// of the terminal have been told.
+/// Runs a line and prints its output, including that of background jobs. Returns the number of
+/// terminal entries printed so far.
 fn perform(
     session: &mut Session,
     line: &str,
     told: usize,
     out: &mut dyn Write,
 ) -> io::Result<usize> {
-    // An error is the entry's.
+    // Errors are reported through the terminal entry.
     let _ = session.apply(line);
     while session.busy() && session.advance_while_busy(SLICE) != Progress::Stopped {}
     let entries = session.terminal();

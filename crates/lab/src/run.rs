@@ -1,4 +1,4 @@
-//! `lab run`: a script on the simulator, its transcript on standard output.
+//! `lab run`: runs a script on the simulator and prints its transcript.
 //!
 //! The transcript is a contract (design §8): other programs read it.
 
@@ -17,49 +17,49 @@ use sim::member::Release;
 
 use crate::output::{self, Kind, Overwrite};
 
-/// Events between two looks at what there is to print.
+/// Number of events to run between checks for new output.
 const SLICE: u32 = 4_096;
 
-/// What to run, and how.
+/// Options of `lab run`.
 #[derive(Clone, Debug)]
 pub struct RunOptions {
-    /// Size of the cluster before the script says otherwise, 1–7.
+    /// Number of nodes, 1–7, unless the script sets it.
     pub nodes: u8,
-    /// Seed before the script says otherwise.
+    /// Random seed, unless the script sets one.
     pub seed: u64,
-    /// Release of etcd before the script says otherwise. `None`: that of a saved session, or the
-    /// newest.
+    /// etcd release, unless the script sets one. `None` means a saved session's release, or the
+    /// latest.
     pub etcd: Option<Release>,
-    /// Where every event goes, as JSON lines (`docs/trace.md`).
+    /// File for the event trace, as JSON lines (`docs/trace.md`).
     pub trace: Option<PathBuf>,
-    /// Where the servers' own logs go, each line with the name of its node before it.
+    /// File for the servers' logs. Each line is prefixed with its node's name.
     pub log: Option<PathBuf>,
-    /// Where every call and return goes, as JSON lines.
+    /// File for the history of calls and returns, as JSON lines.
     pub history: Option<PathBuf>,
-    /// Whether those files may replace any file.
+    /// The `--force` flag.
     pub overwrite: Overwrite,
     /// Whether remarks go to standard error.
     pub remarks: Remarks,
-    /// The script; `-` is standard input.
+    /// Script file, or `-` for standard input.
     pub script: PathBuf,
 }
 
 /// Whether the lab's remarks ("n4 leads term 3") are written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Remarks {
-    /// To standard error.
+    /// Remarks go to standard error.
     Written,
-    /// Not at all.
+    /// Remarks are discarded.
     LeftOut,
 }
 
-/// Exit status of a run in which all went as the script says.
+/// Exit status of a successful run.
 pub(crate) const EXIT_OK: u8 = 0;
-/// … in which an `until` or `assert` failed, or of a saved session that replays differently.
+/// Exit status if an `until` or `assert` failed, or a saved session replayed differently.
 pub(crate) const EXIT_CHECK_FAILED: u8 = 1;
-/// … of a script that was not understood.
+/// Exit status of an invalid script.
 pub(crate) const EXIT_BAD_SCRIPT: u8 = 2;
-/// … in which a safety property broke.
+/// Exit status after a safety violation.
 pub(crate) const EXIT_UNSAFE: u8 = 3;
 
 /// Runs a script and returns the exit status of `lab run`.
@@ -126,22 +126,22 @@ pub fn run(options: &RunOptions, out: &mut dyn Write, err: &mut dyn Write) -> io
     })
 }
 
-/// Whether a saved session has led to another moment than the one that was saved; says so.
+/// Whether a saved session's replay differs from the original. If so, prints the error.
 fn replays_differently(session: &mut Session, text: &str, err: &mut dyn Write) -> io::Result<bool> {
     if !Session::is_saved(text) {
         return Ok(false);
     }
-    // Lines behind that moment have been run as well.
+    // Seek back, because lines after the saved event have also run.
     session.seek(Session::saved_event(text));
     let Err(error) = link::check_replay(text, session) else { return Ok(false) };
     writeln!(err, "{error}")?;
     Ok(true)
 }
 
-/// The text of a script; `-` is standard input.
+/// Reads a script from a file, or from standard input if the path is `-`.
 ///
 /// # Errors
-/// It cannot be read.
+/// The script can't be read.
 pub fn read_script(path: &Path) -> io::Result<String> {
     let bytes = if path == Path::new("-") {
         let mut bytes = Vec::new();
@@ -154,12 +154,12 @@ pub fn read_script(path: &Path) -> io::Result<String> {
         .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", script_name(path))))
 }
 
-/// How errors name a script.
+/// The script's name in error messages.
 pub(crate) fn script_name(path: &Path) -> String {
     if path == Path::new("-") { "<stdin>".to_owned() } else { path.display().to_string() }
 }
 
-/// Prints the entries from `printed` on that nothing can be added to, and says how many there are.
+/// Prints the finished entries from index `printed` onwards. Returns the total number printed.
 fn print_finished(
     session: &Session,
     printed: usize,
@@ -181,7 +181,7 @@ fn print_finished(
     Ok(place)
 }
 
-/// Prints a line of the transcript.
+/// Prints a command and its output in transcript format.
 pub(crate) fn print(
     entry: &TerminalEntry,
     remarks: Remarks,
@@ -192,7 +192,7 @@ pub(crate) fn print(
     print_output(entry, remarks, out, err)
 }
 
-/// Prints what came of a line.
+/// Prints a command's output, exit status and remarks.
 pub(crate) fn print_output(
     entry: &TerminalEntry,
     remarks: Remarks,
@@ -213,7 +213,7 @@ pub(crate) fn print_output(
     Ok(())
 }
 
-/// A trace, a history or a log, by its first line.
+/// Recognises a trace, history or log by its first line.
 const RECORD: Kind = Kind {
     name: "a trace, history or log from `lab run`",
     matches: |file| {
@@ -225,7 +225,7 @@ const RECORD: Kind = Kind {
     },
 };
 
-/// The files that a run writes besides its transcript, and what the clients' histories say.
+/// A run's optional output files, and the result of checking its histories.
 struct Files {
     trace: Option<BufWriter<File>>,
     log: Option<BufWriter<File>>,
@@ -243,7 +243,7 @@ impl Files {
         for path in &named {
             options.overwrite.check(path, RECORD, std::slice::from_ref(&options.script))?;
         }
-        // None is emptied until all are open.
+        // Open all files before truncating any.
         let open = |path: &Option<PathBuf>| path.as_deref().map(output::open).transpose();
         let files = [open(paths[0])?, open(paths[1])?, open(paths[2])?];
         for (place, path) in named.iter().enumerate() {
@@ -280,7 +280,8 @@ impl Files {
                     }
                 }
                 Traced::Ended(history) => {
-                    // Nobody called for the keys that come from a backup, so they cannot be judged.
+                    // Restored keys have no writes in the history, so that history can't be
+                    // checked.
                     if !self.has_base && self.misfit.is_none() {
                         self.misfit = histories::check(history.iter()).err();
                     }

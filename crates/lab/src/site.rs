@@ -1,4 +1,4 @@
-//! `lab site`: a course as a static site, made of its folder and the built page.
+//! `lab site`: builds a static site from a course folder and the built page.
 
 mod claims;
 mod serve;
@@ -21,55 +21,55 @@ const PICTURE: Kind = Kind {
 /// Maximum number of files that an error names.
 const NAMES_MAX: usize = 8;
 
-/// The commands.
+/// Subcommands of `lab site`.
 #[derive(Subcommand)]
 pub enum Command {
     /// Writes the site, ready for any static host.
     Build {
-        /// The course: lessons, and `course.toml` with its title, colour and order.
+        /// Course folder, with the lessons and a `course.toml` for title, colour and order.
         folder: PathBuf,
-        /// Where the site is written.
+        /// Folder to write the site to.
         #[arg(long, default_value = "site")]
         out: PathBuf,
-        /// Writes a package for learning platforms instead, OUT.zip: SCORM 1.2, or --scorm=2004.
+        /// Writes OUT.zip for learning platforms instead: SCORM 1.2 by default, or `--scorm=2004`.
         #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "1.2")]
         #[arg(value_parser = scorm, value_name = "VERSION")]
         scorm: Option<Scorm>,
-        /// The built page, if it is not beside this program.
+        /// Folder of the built page, if it isn't next to this program.
         #[arg(long)]
         page: Option<PathBuf>,
-        /// Whether it may replace any file.
+        /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
     },
-    /// Shows the site on this machine, and every change of the course within a second.
+    /// Serves the site locally, and reloads it within a second of each change to the course.
     Serve {
-        /// The course.
+        /// Course folder.
         folder: PathBuf,
         /// Port on 127.0.0.1.
         #[arg(long, default_value_t = 8080)]
         port: u16,
-        /// Ends when standard input ends. `cargo xtask serve` uses it.
+        /// Exits when standard input closes. Used by `cargo xtask serve`.
         #[arg(long, hide = true)]
         attached: bool,
-        /// The built page, if it is not beside this program.
+        /// Folder of the built page, if it isn't next to this program.
         #[arg(long)]
         page: Option<PathBuf>,
     },
-    /// Draws the first picture of an embedded lab as SVG, for print and readers without scripts.
+    /// Draws an embedded lab's initial state as SVG, for print and for browsers without JavaScript.
     Picture {
-        /// The file to write.
+        /// SVG file to write.
         out: PathBuf,
-        /// Size of the cluster.
+        /// Number of nodes in the cluster.
         #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u8).range(1..=7))]
         nodes: u8,
-        /// Seed of the random generator.
+        /// Random seed.
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// A line that runs first. May be given several times.
+        /// Script line to run before drawing. Can be repeated.
         #[arg(long, value_name = "LINE")]
         script: Vec<String>,
-        /// Whether it may replace any file.
+        /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
     },
@@ -86,7 +86,7 @@ impl Command {
     /// Runs the command. Returns false if the course has mistakes.
     ///
     /// # Errors
-    /// It could not do its work.
+    /// The input is invalid, or a file can't be read or written.
     pub fn run(self, said: &mut impl Write) -> io::Result<bool> {
         let with_causes = |error: anyhow::Error| io::Error::other(format!("{error:#}"));
         match self {
@@ -114,13 +114,14 @@ impl Command {
     }
 }
 
-/// The folder of the built page, beside the program or where a build of this project leaves it.
+/// Locations of the built page relative to the executable: in a release archive, and in a local
+/// build.
 const PLACES: [&str; 2] = ["page", "../raft-lab/page"];
 
 /// Opens the built page: in `page`, or beside this program.
 ///
 /// # Errors
-/// It is not there; the text says where to get it.
+/// The page is missing. The message says where to get it.
 fn built_page(page: Option<&Path>) -> io::Result<Shell> {
     if let Some(page) = page {
         return Shell::open(page).map_err(io::Error::other);

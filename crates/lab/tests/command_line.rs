@@ -1,4 +1,4 @@
-//! The command `lab` as another program sees it: streams, exit statuses, files.
+//! Tests the `lab` command's output streams, exit statuses and files.
 
 use std::io::Write as _;
 use std::path::PathBuf;
@@ -22,12 +22,12 @@ fn text(bytes: &[u8]) -> &str {
     std::str::from_utf8(bytes).expect("lab writes UTF-8")
 }
 
-/// A file for one test, in the folder that cargo keeps for tests.
+/// Path of a scratch file in cargo's temporary folder for tests.
 fn scratch(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name)
 }
 
-/// Proves: the transcript of design §8, to the letter.
+/// Proves: the transcript matches design §8 exactly.
 #[test]
 fn run_prints_the_transcript_of_the_contract() {
     let script = "nodes 3\nuntil leader\netcdctl put name john\netcdctl get name\n\
@@ -40,7 +40,7 @@ fn run_prints_the_transcript_of_the_contract() {
     assert_eq!(output.status.code(), Some(0));
 }
 
-/// Proves: a bad line anywhere means that nothing runs, and says where and what was expected.
+/// Proves: one invalid line stops the whole script from running, and the error gives its position.
 #[test]
 fn a_bad_script_runs_nothing() {
     for (script, place) in [
@@ -62,7 +62,7 @@ fn a_bad_script_runs_nothing() {
 fn the_exit_status_says_what_went_wrong() {
     assert_eq!(lab(&["run"], "assert leader\n").status.code(), Some(1));
     assert_eq!(lab(&["run"], "until term >= 9 limit 1s\n").status.code(), Some(1));
-    // Other lines that fail are part of the transcript.
+    // Other failing lines appear in the transcript, but don't affect the exit status.
     assert_eq!(lab(&["run"], "crash n7\netcdctl get\n").status.code(), Some(0));
     let unsafe_script = "nodes 5\ndisable majority\nuntil leader\npartition n1 n2 | n3 n4 n5\n\
                          advance 5s\netcdctl --endpoints=n1 put a 1\netcdctl --endpoints=n3 put a 2\n\
@@ -74,7 +74,7 @@ fn the_exit_status_says_what_went_wrong() {
 
 #[test]
 fn a_saved_session_that_replays_differently_fails() {
-    // Nobody ends the watch: it is interrupted, in every replay at the same moment.
+    // The script never ends the watch, so every replay interrupts it at the same event.
     let script = "until leader\netcdctl watch a\netcdctl put a 1\n";
     let link = lab(&["link", "make"], script);
     let saved = lab(&["link", "open", text(&link.stdout).trim()], "");
@@ -147,7 +147,7 @@ fn hashes_repeat_themselves() {
     assert_eq!(one.stdout, other.stdout);
 }
 
-/// Proves: a campaign says what it did and what struck; one whose faults never struck is no good.
+/// Proves: a campaign reports its coverage, and fails if some fault never took effect.
 #[test]
 fn fuzz_says_what_struck() {
     let output = lab(&["fuzz", "--seeds", "1..8", "--steps", "3000", "--jobs", "2"], "");
@@ -160,8 +160,7 @@ fn fuzz_says_what_struck() {
     assert_eq!(lab(&["fuzz", "--disable", "gravity"], "").status.code(), Some(2));
 }
 
-/// Proves: what breaks ends with exit status 3, and its script convicts in `lab run`, be it what nodes
-/// committed or what clients were told.
+/// Proves: a violation gives exit status 3, and `lab run` reproduces it from the printed script.
 #[test]
 fn fuzz_prints_scripts_that_convict() {
     for (rule, property) in
@@ -179,8 +178,8 @@ fn fuzz_prints_scripts_that_convict() {
     }
 }
 
-/// Proves: a link that was made opens as a script that leads to the same event, and a link that is
-/// none is refused in words.
+/// Proves: a link opens as a script that reaches the same event, and invalid links give clear
+/// errors.
 #[test]
 fn a_link_is_made_and_taken_apart() {
     let script = "nodes 5\nset latency 40ms\nuntil leader\netcdctl put name john\n";
@@ -211,7 +210,7 @@ fn a_link_is_made_and_taken_apart() {
     }
 }
 
-/// Proves: the prompt takes the lines of a script, and tells of each what `run` prints below it.
+/// Proves: the prompt prints the same output for each line as `lab run`.
 #[test]
 fn the_prompt_tells_what_run_prints() {
     let script = "until leader\netcdctl watch a &\netcdctl put a 1\nresume n2\nETCDCTL_API=3 etcdctl txn <<'E'\n\
@@ -234,7 +233,7 @@ fn the_prompt_tells_what_run_prints() {
     assert!(text(&prompt.stderr).contains("a safety property broke: "));
 }
 
-/// Proves: a saved session in which something goes on for ever ends where it was saved.
+/// Proves: a saved session with an endless command stops at its saved event.
 #[test]
 fn a_saved_session_ends_where_it_was_saved() {
     let saved = "# raft-lab session 1\nnodes 3\nseed 1\n@0 until leader\n@60 etcdctl watch a\n\

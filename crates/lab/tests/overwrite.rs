@@ -69,7 +69,7 @@ impl Desk {
 fn replaces_a_foreign_file_only_with_force() {
     let desk = Desk::new("foreign");
     for (line, file) in WRITERS {
-        // Longer than any output, so that a rest of it would show.
+        // Longer than any output, so that leftover content would be noticed.
         desk.write(file, &NOTES.repeat(100_000));
         desk.keeps(file, line, "add --force");
         desk.passes(&format!("{line} --force"));
@@ -101,7 +101,7 @@ fn keeps_inputs_under_any_name() {
     desk.keeps("script.lab", "run script.lab --log linked", "is an input");
     desk.keeps("class/a.json", "lessons verify class --csv class/a.json", "is an input");
     desk.keeps("lessons/01-one/en.md", "lessons print --out lessons/01-one/en.md", "add --force");
-    // The shell makes this of `--csv class/*.json`.
+    // The shell expands `--csv class/*.json` to this.
     desk.keeps("class/a.json", "lessons verify --csv class/a.json class/b.json", "add --force");
 }
 

@@ -1,34 +1,35 @@
-//! Sessions at random points of runs full of faults: back in time, cloned, saved and restored.
+//! Seeks, clones, saves and restores sessions at random points of runs with faults.
 
 use std::collections::BTreeMap;
 
 use lab_core::session::{Opening, Session};
 
-/// How many points: `cargo xtask prove` asks for more.
+/// Number of points to test. `cargo xtask prove` raises it.
 fn points() -> u64 {
     let asked = std::env::var("RAFT_LAB_POINTS").ok();
     asked.and_then(|points| points.parse().ok()).unwrap_or(1_000)
 }
 
-/// Nobody is there to break off a transaction that hangs, as etcdctl's have no timeout.
+/// A non-interactive session, which interrupts hanging transactions itself. In etcdctl they have no
+/// timeout.
 fn not_interactive() -> Opening {
     Opening { interactive: false, ..Opening::default() }
 }
 
-/// Steps to an event.
+/// Runs a session forward to an event.
 fn go_on(session: &mut Session, event: u64) {
     while session.seq() < event && session.step() {}
 }
 
-/// Everything that can be told of a session without looking inside.
+/// A session's observable state: trace hash, stage and terminal.
 fn told(session: &Session) -> String {
     let terminal: Vec<String> = session.terminal().iter().map(|e| format!("{e:?}")).collect();
     let cluster = session.cluster();
     format!("{:016x} {:?}\n{}", cluster.trace_hash(), session.stage(), terminal.join("\n"))
 }
 
-/// Design §4: a seek, a clone, and a copy restored from the saved text are where the run was at
-/// that event, and go on as it did.
+/// Design §4: a seek, a clone and a restored copy all match the original run at an event, and
+/// continue identically.
 #[test]
 fn every_way_back_leads_on_as_before() {
     const POINTS_A_SEED: u64 = 20;
@@ -36,7 +37,7 @@ fn every_way_back_leads_on_as_before() {
     for seed in 1..=points().div_ceil(POINTS_A_SEED) {
         let mut session = Session::new(not_interactive()).expect("an empty set-up");
         session.apply(&lab::fuzz::script(seed, 800)).expect("a script");
-        // The trace so far, at every event after which nothing was left to be issued.
+        // Trace hash at each event, taken after all lines due at that event were issued.
         let mut hashes = BTreeMap::new();
         while session.busy() && session.step() {
             hashes.insert(session.seq(), session.cluster().trace_hash());
@@ -67,8 +68,8 @@ fn every_way_back_leads_on_as_before() {
     println!("{compared} points of sessions: every way back led on identically");
 }
 
-/// Proves: a command that was broken off because nobody was there is broken off again wherever the
-/// session is opened, and what is typed there is not.
+/// Proves: a command interrupted in a non-interactive run is also interrupted in an interactive
+/// replay, but newly typed commands aren't.
 #[test]
 fn nobody_was_there_then() {
     let mut session = Session::new(not_interactive()).expect("an empty set-up");
@@ -91,8 +92,8 @@ fn nobody_was_there_then() {
     assert_eq!(exits(&opened).last(), Some(&None), "somebody is there");
 }
 
-/// Proves: what somebody waited for longer than `lab run` would is waited for as long when `lab run` is
-/// given the saved text.
+/// Proves: when `lab run` replays a saved session, it waits as long as the user did, even beyond
+/// its own limit.
 #[test]
 fn somebody_was_there_then() {
     let mut session = Session::new(Opening::default()).expect("an empty set-up");
@@ -105,7 +106,7 @@ fn somebody_was_there_then() {
     while run.busy() && run.step() {}
     assert_eq!(run.seq(), session.seq());
     assert_eq!(run.cluster().trace_hash(), session.cluster().trace_hash());
-    // And so in a session that nobody attends and that comes back to it.
+    // The wait also survives a non-interactive restore and another save.
     let again = Session::restore(not_interactive(), &saved).expect("what was saved");
     let again = Session::restore(Opening::default(), &again.saved()).expect("what was saved again");
     assert_eq!(again.cluster().trace_hash(), session.cluster().trace_hash());

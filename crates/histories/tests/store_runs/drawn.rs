@@ -1,5 +1,5 @@
-//! A run that a seed draws: clients that do everything that etcd's store can do, watchers that look
-//! on, servers that die and come back, links that are cut; then all gets well, and is judged.
+//! Random runs: clients use every store operation while servers crash and links fail. The cluster
+//! then recovers, and the history is checked.
 
 use histories::{Misfit, keys, revisions, watches};
 use sim::member::kv_core::{
@@ -11,12 +11,12 @@ use sim::member::{Consistency, Identity, LeaseRequest, MaintenanceRequest, Micro
 use sim::{Action, Call, CallId, Cluster, FOREVER, LinkChange, Settings, Stage};
 use testkit::Random;
 
-/// For how long clients and faults are at it.
+/// Duration of the phase with client calls and faults.
 const BUSY: Micros = Micros::from_secs(20);
-/// How long all has to get well, and leases to run out.
+/// Time allowed for the cluster to recover and for leases to expire.
 const CALM: Micros = Micros::from_secs(15);
 
-/// A run under way.
+/// A run in progress.
 struct Drawn {
     random: Random,
     cluster: Cluster,
@@ -26,7 +26,7 @@ struct Drawn {
     watches: Vec<CallId>,
 }
 
-/// A request of client `client` to one of these nodes, the first that can be reached.
+/// Sends a client's request to the first reachable node in `to`.
 pub(crate) fn call(cluster: &mut Cluster, client: &str, to: &[u8], request: Request) -> CallId {
     let endpoints = to.iter().copied().map(NodeId).collect();
     let timeout = match request {
@@ -38,14 +38,14 @@ pub(crate) fn call(cluster: &mut Cluster, client: &str, to: &[u8], request: Requ
     cluster.call(Call { client, endpoints, request, user, timeout, label }).0
 }
 
-/// Lets things happen for so long.
+/// Advances the simulation by this duration.
 pub(crate) fn run_for(cluster: &mut Cluster, time: Micros) {
     let end = cluster.now() + time;
     cluster.wake_at(end);
     while cluster.now() < end && cluster.step().is_some() {}
 }
 
-/// The run of a seed, to its end.
+/// Runs one seed to completion.
 pub(crate) fn run(seed: u64) -> Cluster {
     let mut random = Random::new(seed);
     let nodes = random.pick(&[1, 3, 3, 3, 5]);
@@ -62,7 +62,7 @@ pub(crate) fn run(seed: u64) -> Cluster {
 }
 
 impl Drawn {
-    /// One who watches everything from the beginning.
+    /// Starts a watch on all keys from revision 1.
     fn begin(&mut self) {
         let RangeRequest { key, range_end, .. } = RangeRequest::all();
         let start_revision = Revision(1);
@@ -158,7 +158,7 @@ impl Drawn {
         if self.random.one_in(4) && old.0 > 0 { range.at(old) } else { range }
     }
 
-    /// About where the store is.
+    /// The highest revision on any node.
     fn revision(&self) -> i64 {
         let members = self.cluster.nodes().filter_map(sim::Node::member);
         members.map(|member| member.store().revision().0).max().unwrap_or(1)
@@ -276,8 +276,8 @@ impl Drawn {
     }
 }
 
-/// Judges a run that has come to its end: Raft's properties, what clients were told, what watchers
-/// were told, and whether all servers hold the same.
+/// Checks a finished run: Raft's safety properties, client responses, watch events, and that all
+/// stores are equal.
 pub(crate) fn judge(cluster: &Cluster) -> Result<(), String> {
     if let Some(violation) = cluster.violation() {
         return Err(violation.to_string());

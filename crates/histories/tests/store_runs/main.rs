@@ -1,5 +1,5 @@
-//! Runs of a cluster whose clients do everything that etcd's store can do, judged by what they were
-//! told; and the same runs with a bug in place, which must be noticed.
+//! Checks the histories of random runs that use every store operation, and checks that deliberately
+//! injected bugs are detected.
 
 mod drawn;
 mod stories;
@@ -7,7 +7,7 @@ mod stories;
 #[cfg(debug_assertions)]
 use sim::member::kv_core::Mutant;
 
-/// Proves: transactions, leases, watches and compaction keep their promises, whatever fails.
+/// Proves: transactions, leases, watches and compaction keep their guarantees under faults.
 #[test]
 fn drawn_runs_hold() {
     let mut lines = 0;
@@ -19,8 +19,8 @@ fn drawn_runs_hold() {
     println!("{lines} lines of history");
 }
 
-/// Proves: leases live as long as they are kept alive, and no change of the leader makes them shorter;
-/// who watches in silence is told so, and nothing too much.
+/// Proves: keep-alives extend a lease, a leader change never shortens one, and an idle watch gets
+/// correct progress notifications.
 #[test]
 fn stories_hold() {
     for seed in 1..=5 {
@@ -30,13 +30,13 @@ fn stories_hold() {
     stories::silence(1).unwrap_or_else(|why| panic!("silence: {why}"));
 }
 
-/// How many seeds, if nobody asks for more.
+/// Number of seeds to run. `RAFT_LAB_STORE_RUNS` overrides the default.
 fn seeds(usual: u64) -> u64 {
     let asked = std::env::var("RAFT_LAB_STORE_RUNS").ok();
     asked.and_then(|asked| asked.parse().ok()).unwrap_or(usual)
 }
 
-/// A run of a seed, judged.
+/// Runs a seed and checks the result.
 #[cfg(debug_assertions)]
 type Story = fn(u64) -> Result<(), String>;
 
@@ -45,7 +45,7 @@ fn any(seed: u64) -> Result<(), String> {
     drawn::judge(&drawn::run(seed))
 }
 
-/// Which runs catch which bug, within how many seeds, and one of the words with which.
+/// For each bug: the scenario that detects it, the seed limit, and the accepted error messages.
 #[cfg(debug_assertions)]
 fn expected(mutant: Mutant) -> (Story, u64, &'static [&'static str]) {
     match mutant {
@@ -69,7 +69,7 @@ fn expected(mutant: Mutant) -> (Story, u64, &'static [&'static str]) {
     }
 }
 
-/// Proves: every bug of the list is noticed, as what it is.
+/// Proves: every injected bug is detected, with the expected error.
 #[cfg(debug_assertions)]
 #[test]
 fn no_mutant_survives() {

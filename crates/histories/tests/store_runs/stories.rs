@@ -1,4 +1,4 @@
-//! Short runs of exact steps, for what chance would take too long to bring about.
+//! Scripted scenarios for cases that random runs rarely reach.
 
 use sim::member::kv_core::{
     LeaseGrantRequest, LeaseId, PutRequest, RangeRequest, Revision, WatchRequest,
@@ -14,7 +14,7 @@ fn three(seed: u64) -> Cluster {
     cluster
 }
 
-/// What a call came to, which it must within 5 s.
+/// Sends a request and waits up to 5 s for its response.
 fn ask(cluster: &mut Cluster, to: &[u8], request: Request) -> Option<Response> {
     let id: CallId = call(cluster, "a", to, request);
     while cluster.live_call(id).is_some() && cluster.step().is_some() {}
@@ -43,7 +43,7 @@ fn granted(cluster: &mut Cluster, ttl: i64) -> bool {
         && ask(cluster, &[1, 2, 3], put("leased", 7)).is_some()
 }
 
-/// A lease that is kept alive through each server in turn lives on; then it runs out.
+/// Keeps a lease alive through each server in turn, then lets it expire.
 pub(crate) fn kept_alive(seed: u64) -> Result<(), String> {
     let mut cluster = three(seed);
     if !granted(&mut cluster, 3) {
@@ -68,7 +68,7 @@ pub(crate) fn kept_alive(seed: u64) -> Result<(), String> {
     judge(&cluster)
 }
 
-/// A leader dies shortly before a lease runs out; the next one gives it its whole time again.
+/// Crashes the leader shortly before a lease expires. The new leader must restore the full TTL.
 pub(crate) fn inherited(seed: u64) -> Result<(), String> {
     let mut cluster = three(seed);
     if !granted(&mut cluster, 6) {
@@ -90,7 +90,7 @@ pub(crate) fn inherited(seed: u64) -> Result<(), String> {
     judge(&cluster)
 }
 
-/// After ten minutes of silence a watcher is told how far it is; then something happens.
+/// Leaves a watch idle for ten minutes, expects a progress notification, then writes a key.
 pub(crate) fn silence(seed: u64) -> Result<(), String> {
     let mut cluster = three(seed);
     let RangeRequest { key, range_end, .. } = RangeRequest::all();

@@ -1,7 +1,7 @@
-//! Finds the lines that would leave the run's own cluster and folder, before anything runs.
+//! Finds script lines that would reach outside the run's cluster and folder, before anything runs.
 //!
-//! The language has no branches, so a script's variables are known in advance. Only the ids of
-//! members and leases are not, and a number cannot name a server or a file.
+//! The language has no branches, so variable values are known in advance. Member and lease IDs are
+//! the exception, but a number can't name a server or a file.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,7 +15,7 @@ use sim::member::raft_core::NodeId;
 use super::fit::complaint;
 use super::reach::Bounds;
 
-/// Every line that would reach outside, and why it may not.
+/// Returns an error for each line that would reach outside the run.
 pub(super) fn outside(lines: &[Line], nodes: u8) -> Vec<ScriptError> {
     let mut nodes = nodes;
     let mut clients: BTreeMap<ClientName, Variables> = BTreeMap::new();
@@ -49,7 +49,7 @@ pub(super) fn outside(lines: &[Line], nodes: u8) -> Vec<ScriptError> {
     complaints
 }
 
-/// A variable's value. An id that the cluster will give stands for itself with some number.
+/// Looks up a variable. Member and lease IDs aren't known yet, so they get a placeholder.
 fn known(variables: &Variables, name: &str) -> Option<String> {
     let is_lease = name.strip_prefix("lease").is_some_and(|digits| digits.parse::<u32>().is_ok());
     let is_node = (1..=NODES_MAX).any(|node| name == NodeId(node).to_string());
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
     use script::parse_script;
 
-    /// The lines that are refused, with what is said.
+    /// Line numbers and messages of the rejected lines.
     fn refused(script: &str) -> Vec<(u32, String)> {
         let lines = parse_script(script).expect("the script is good");
         outside(&lines, 3).into_iter().map(|error| (error.line, error.message)).collect()
@@ -95,7 +95,7 @@ mod tests {
         refused(script).into_iter().map(|(line, _)| line).collect()
     }
 
-    /// Proves: the message has what the simulator says, and why.
+    /// Proves: the error repeats the simulator's message and adds the reason.
     #[test]
     fn says_what_is_refused_and_why() {
         let message = "no endpoint \"localhost:23791\" in this lab: it has n1 to n5 (port 2379). \
@@ -104,7 +104,7 @@ mod tests {
         assert_eq!(refused(script), [(2, message.to_owned())]);
     }
 
-    /// Proves: variables are followed, each client's own, until they are unset or replaced.
+    /// Proves: variables are tracked per client until they are unset or replaced.
     #[test]
     fn follows_variables() {
         let script = "HOST=10.0.0.1\nexport ETCDCTL_ENDPOINTS=$HOST:2379\netcdctl get a\n\
@@ -114,7 +114,7 @@ mod tests {
         assert_eq!(refused_lines(script), [3, 6, 10]);
     }
 
-    /// Proves: `etcdutl` is bound to the same files and addresses, however its line is written.
+    /// Proves: `etcdutl` has the same file and address limits, however its flags are written.
     #[test]
     fn follows_etcdutl() {
         let good = "etcdutl snapshot restore b.db --data-dir new --bump-revision 5 -w json \
@@ -135,7 +135,7 @@ mod tests {
         }
     }
 
-    /// Proves: lines are not refused for what only the running cluster knows.
+    /// Proves: lines that depend on IDs or added members pass the static check.
     #[test]
     fn leaves_ids_and_new_members_to_the_run() {
         let script = "etcdctl member add n4 --peer-urls=http://n4:2380\nstart n4\n\

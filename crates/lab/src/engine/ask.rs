@@ -1,5 +1,5 @@
-//! Asks a server itself, through etcd's JSON gateway: starting `etcdctl` for every look of an
-//! `until` would take longer than what is looked for.
+//! Queries servers through etcd's JSON gateway. Starting `etcdctl` would be too slow for the
+//! polling that `until` needs.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};
@@ -9,14 +9,14 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use serde_json::{Value, json};
 
-/// How long a server may take to answer a look.
+/// Timeout of one query.
 pub(super) const PATIENCE: Duration = Duration::from_millis(1_000);
 
-/// What a server says of itself (`endpoint status`).
+/// A server's status, as in `endpoint status`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Status {
     pub(super) id: u64,
-    /// Whom it takes for the leader; 0 is nobody.
+    /// Member ID of the leader that this server knows, or 0 if it knows none.
     pub(super) leader: u64,
     pub(super) term: u64,
     pub(super) commit: u64,
@@ -25,11 +25,11 @@ pub(super) struct Status {
     pub(super) learner: bool,
 }
 
-/// A member as a server knows it.
+/// An entry in a server's member list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct MemberRow {
     pub(super) id: u64,
-    /// Empty before its first start.
+    /// Empty until the member first starts.
     pub(super) name: String,
     pub(super) peer_urls: Vec<String>,
     pub(super) learner: bool,
@@ -71,25 +71,25 @@ fn texts(list: Option<&Value>) -> Vec<String> {
     items.filter_map(Value::as_str).map(str::to_owned).collect()
 }
 
-/// The value that a server's own store has for a key: `None` if it does not answer, `Some(None)` if
-/// there is no such key.
+/// Reads a key from a server's local store. Returns `None` if the server doesn't answer, and
+/// `Some(None)` if the key doesn't exist.
 pub(super) fn value(port: u16, key: &str) -> Option<Option<Vec<u8>>> {
     let asked = json!({ "key": BASE64.encode(key), "serializable": true });
     let answer = post(port, "/v3/kv/range", &asked, PATIENCE)?;
     answer.get("header")?;
     let Some(pair) = answer.get("kvs").and_then(|kvs| kvs.get(0)) else { return Some(None) };
-    // An empty value is left out.
+    // The gateway omits empty values.
     let value = pair.get("value").and_then(Value::as_str).unwrap_or_default();
     BASE64.decode(value).ok().map(Some)
 }
 
-/// A hash over a server's store.
+/// Hash of a server's store.
 pub(super) fn hash(port: u16) -> Option<u64> {
     let answer = post(port, "/v3/maintenance/hash", &json!({ "revision": 0 }), PATIENCE)?;
     answer.get("hash").and_then(Value::as_u64)
 }
 
-/// Asks the leader at this port to hand over; what it refuses it says in words.
+/// Asks the leader at this port to transfer leadership. The error is the server's message.
 pub(super) fn hand_over(port: u16, to: u64) -> Result<(), String> {
     let asked = json!({ "targetID": to.to_string() });
     let patience = Duration::from_secs(10);
@@ -101,7 +101,7 @@ pub(super) fn hand_over(port: u16, to: u64) -> Result<(), String> {
     }
 }
 
-/// A number of protobuf in JSON: big ones stand in quotes, and 0 is left out.
+/// Reads a protobuf integer from JSON, where 64-bit numbers are quoted and 0 is omitted.
 fn number(object: &Value, name: &str) -> u64 {
     match object.get(name) {
         Some(Value::String(digits)) => digits.parse().unwrap_or(0),
@@ -149,7 +149,7 @@ fn body_of(answer: &[u8]) -> Option<Value> {
 mod tests {
     use super::*;
 
-    /// Proves: a status of etcd 3.5.1 is read, and a node without a leader has none.
+    /// Proves: an etcd 3.5.1 status is parsed, and a missing leader field reads as 0.
     #[test]
     fn reads_a_status() {
         let answer = b"HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n\
@@ -169,7 +169,7 @@ mod tests {
         assert_eq!(body_of(b"HTTP/1.0 503 Busy\r\n\r\n"), None);
     }
 
-    /// Proves: where nobody listens, nobody answers, at once.
+    /// Proves: a query to a closed port returns `None`.
     #[test]
     fn nobody_answers() {
         let port = std::net::TcpListener::bind("127.0.0.1:0").and_then(|door| door.local_addr());

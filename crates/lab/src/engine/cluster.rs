@@ -22,14 +22,14 @@ use super::programs::Programs;
 use super::settings::Flags;
 use super::warden::Warden;
 
-/// How long a new cluster may take until it is healthy.
+/// Time allowed for a new cluster to become healthy.
 const HEALTHY_WITHIN: Duration = Duration::from_secs(60);
-/// How long a line waits for a process that it started, where that could answer.
+/// Time allowed for a started node to answer, if the cluster has a quorum.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
-/// How often it is looked whether something has come about.
+/// Interval between polls of the cluster.
 pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// The nodes, and what is needed to start one.
+/// The nodes of a real cluster, and the settings needed to start them.
 #[derive(Debug)]
 pub(super) struct Cluster {
     programs: Programs,
@@ -40,29 +40,29 @@ pub(super) struct Cluster {
     flags: Flags,
     warden: Rc<RefCell<Warden>>,
     nodes: Vec<Node>,
-    /// When it began.
+    /// Start time of the cluster.
     pub(super) began: Instant,
 }
 
-/// A place in the cluster.
+/// One node, which may or may not have a running process.
 #[derive(Debug)]
 struct Node {
     process: Option<Process>,
     is_paused: bool,
     was_started: bool,
-    /// `--initial-cluster` and its state, as of the first start.
+    /// The `--initial-cluster` and `--initial-cluster-state` flags from the node's first start.
     joined: Vec<String>,
     member_id: Option<u64>,
-    /// The last term it told.
+    /// The latest term that the node reported.
     term: u64,
 }
 
-/// Why a line that steers did not do what it says.
+/// Why a command that controls the cluster failed.
 #[derive(Debug)]
 pub(super) enum Failure {
-    /// It makes no sense now: the transcript says so, and the script goes on.
+    /// The command isn't valid in the current state. The script prints the error and continues.
     Refused(String),
-    /// This machine does not play along: the run ends.
+    /// An operating system error, which ends the run.
     Broken(io::Error),
 }
 
@@ -78,17 +78,17 @@ impl From<io::Error> for Failure {
     }
 }
 
-/// Nodes and members, seen at one moment.
+/// The result of polling all nodes once.
 #[derive(Debug)]
 pub(super) struct Look {
-    /// Of each running node that answered.
+    /// Status of each running node that answered.
     pub(super) statuses: Vec<(NodeId, Status)>,
-    /// The members, if somebody answered.
+    /// The member list. Empty if no node answered.
     pub(super) members: Vec<(NodeId, MemberRow)>,
 }
 
 impl Cluster {
-    /// Starts a cluster and waits until it is healthy. `folder` is its own.
+    /// Starts a cluster with its data in `folder`, and waits until it is healthy.
     pub(super) fn start(
         programs: Programs,
         folder: PathBuf,
@@ -156,7 +156,7 @@ impl Cluster {
         Ok(None)
     }
 
-    /// What a process wrote last before it ended.
+    /// Builds an error from the last log line of a process that exited.
     fn failed_to_start(&self, node: NodeId) -> io::Error {
         let log = fs::read_to_string(self.log(node)).unwrap_or_default();
         let last = log.lines().next_back().unwrap_or("it wrote nothing");
@@ -175,17 +175,17 @@ impl Cluster {
         self.folder.join(format!("{node}.log"))
     }
 
-    /// Ends all processes. Returns the addresses, for a cluster that starts from a backup.
+    /// Kills all processes. Returns the addresses, so that a restored cluster can reuse them.
     pub(super) fn end(self) -> (Addresses, TcpListener) {
         (self.addresses, self.claim)
     }
 
-    /// How many places there are.
+    /// Number of nodes, including those that aren't running.
     pub(super) fn count(&self) -> u8 {
         u8::try_from(self.nodes.len()).unwrap_or(NODES_MAX)
     }
 
-    /// All places.
+    /// IDs of all nodes.
     pub(super) fn all(&self) -> impl Iterator<Item = NodeId> + use<> {
         (1..=self.count()).map(NodeId)
     }
@@ -199,7 +199,7 @@ impl Cluster {
         self.nodes.get_mut(place).ok_or(ActError::NoSuchNode(id))
     }
 
-    /// Whether it runs, is frozen or is down; a process may have ended by itself.
+    /// Whether a node is running, paused or down. Also detects a process that exited on its own.
     pub(super) fn condition(&mut self, id: NodeId) -> Condition {
         let Ok(node) = self.node_mut(id) else { return Condition::Crashed };
         let has_ended = |process: &mut Process| !matches!(process.ended(), Ok(None));
@@ -214,12 +214,12 @@ impl Cluster {
         }
     }
 
-    /// Whether it was ever started.
+    /// Whether the node was ever started.
     pub(super) fn was_started(&self, id: NodeId) -> bool {
         self.node(id).is_some_and(|node| node.was_started)
     }
 
-    /// Starts the process of a node on the data it has.
+    /// Starts a node's process on its existing data directory.
     fn launch(&mut self, id: NodeId) -> io::Result<()> {
         let log = OpenOptions::new().create(true).append(true).open(self.log(id))?;
         let mut command = self.command(id, log)?;
@@ -233,7 +233,7 @@ impl Cluster {
 
     fn command(&mut self, id: NodeId, log: File) -> io::Result<Command> {
         let (client, peer) = (self.addresses.client_url(id), self.addresses.peer_url(id));
-        // The cluster is what the script says, whatever is set around it.
+        // Only the script configures the cluster: `ETCD*` environment variables are removed.
         let mut command = process::command(&self.programs.etcd);
         command
             .arg(format!("--name={id}"))
@@ -251,7 +251,7 @@ impl Cluster {
         Ok(command)
     }
 
-    /// Waits for a node that was started, if there is a quorum that would let it answer.
+    /// Waits until a started node knows a leader. Without a quorum, waits only briefly.
     fn wait_for(&mut self, id: NodeId) {
         let limit = if self.has_quorum() { ANSWERS_WITHIN } else { Duration::from_millis(500) };
         let end = Instant::now() + limit;
@@ -264,7 +264,7 @@ impl Cluster {
         }
     }
 
-    /// Whether so many nodes run that they could elect a leader. New ones are no more than asked.
+    /// Whether a majority of the nodes that were ever started is running.
     fn has_quorum(&mut self) -> bool {
         let started: Vec<NodeId> = self.all().filter(|id| self.was_started(*id)).collect();
         let runs = |id: &&NodeId| self.condition(**id) == Condition::Running;
@@ -284,7 +284,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// `restart`: again on the same data.
+    /// `restart`: starts crashed nodes on their existing data.
     pub(super) fn restart(&mut self, ids: &[NodeId]) -> Result<(), Failure> {
         for id in ids {
             if self.condition(*id) != Condition::Crashed {
@@ -317,7 +317,7 @@ impl Cluster {
         .collect()
     }
 
-    /// Whether the others do not know it as a member any more.
+    /// Whether the node was removed from the member list.
     fn has_left(&mut self, id: NodeId) -> bool {
         let members = self.members();
         !members.is_empty() && !members.iter().any(|(member, _)| *member == id)
@@ -360,7 +360,7 @@ impl Cluster {
             return Err(ActError::NotMember(id).into());
         }
         let entry = |(member, row): &(NodeId, MemberRow)| {
-            // A member that has not started has no name yet; it will be called as its place is.
+            // A member has no name until it starts, so use its node name.
             let name = if row.name.is_empty() { member.to_string() } else { row.name.clone() };
             format!("{name}={}", self.addresses.peer_url(*member))
         };
@@ -375,7 +375,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// `transfer`: the leader hands over.
+    /// `transfer`: moves leadership to another node.
     pub(super) fn transfer(&mut self, to: NodeId) -> Result<(), Failure> {
         let leader = self.look().leader(self).ok_or(ActError::NoLeader)?;
         let id = self.member_id(to);
@@ -383,7 +383,7 @@ impl Cluster {
         ask::hand_over(self.addresses.client_port(leader), id).map_err(Failure::Refused)
     }
 
-    /// The node that is meant.
+    /// Resolves a reference such as `leader` to a node ID.
     pub(super) fn resolve(&mut self, node: NodeRef) -> Result<NodeId, Failure> {
         let refused = |message: &str| Failure::Refused(message.to_owned());
         match node {
@@ -402,7 +402,7 @@ impl Cluster {
         }
     }
 
-    /// Asks all running nodes what they know.
+    /// Polls all running nodes for their status.
     pub(super) fn look(&mut self) -> Look {
         let mut statuses = Vec::new();
         for id in self.all() {
@@ -421,7 +421,7 @@ impl Cluster {
         Look { statuses, members: members.unwrap_or_default() }
     }
 
-    /// The members, as the first node says that answers.
+    /// The member list from the first node that answers.
     fn members(&mut self) -> Vec<(NodeId, MemberRow)> {
         let all: Vec<NodeId> = self.all().collect();
         for id in all {
@@ -435,7 +435,7 @@ impl Cluster {
         Vec::new()
     }
 
-    /// In the order of their names. A member that was added becomes a place.
+    /// One node's member list, sorted by name. Also creates nodes for newly added members.
     fn members_known_to(&mut self, id: NodeId) -> Vec<(NodeId, MemberRow)> {
         let rows = ask::members(self.addresses.client_port(id)).unwrap_or_default();
         let mut members = Vec::new();
@@ -454,7 +454,7 @@ impl Cluster {
         members
     }
 
-    /// A member was perhaps added: gives it a place.
+    /// Creates nodes for any newly added members.
     pub(super) fn make_room(&mut self) {
         self.members();
     }
@@ -467,12 +467,12 @@ impl Cluster {
         self.node(id)?.member_id
     }
 
-    /// The highest term that any node told, those that are down now included.
+    /// The highest term that any node has reported, including nodes that are now down.
     pub(super) fn highest_term(&self) -> u64 {
         self.nodes.iter().map(|node| node.term).max().unwrap_or(0)
     }
 
-    /// The last term that a node told.
+    /// The latest term that a node reported.
     pub(super) fn term(&self, id: NodeId) -> Option<u64> {
         self.node(id).map(|node| node.term)
     }
@@ -492,8 +492,8 @@ impl Node {
 }
 
 impl Look {
-    /// The leader in the sense of the language: the one that believes so in the highest term, with a
-    /// quorum that runs.
+    /// The node that scripts call `leader`: it claims to lead the highest term, and a quorum is
+    /// running.
     pub(super) fn leader(&self, cluster: &mut Cluster) -> Option<NodeId> {
         let highest = self.statuses.iter().map(|(_, status)| status.term).max()?;
         let leads = |status: &Status| status.leader == status.id && status.term == highest;
@@ -508,7 +508,7 @@ impl Look {
         nodes.find(|id| Some(*id) != leader && cluster.condition(*id) == Condition::Running)
     }
 
-    /// Whether a majority of the voters runs.
+    /// Whether a majority of the voters is running.
     pub(super) fn has_quorum(&self, cluster: &mut Cluster) -> bool {
         let mut voters = 0;
         let mut running = 0;
@@ -519,7 +519,7 @@ impl Look {
         2 * running > voters
     }
 
-    /// What a node said.
+    /// A node's status, if it answered.
     pub(super) fn status(&self, id: NodeId) -> Option<&Status> {
         self.statuses.iter().find(|(node, _)| *node == id).map(|(_, status)| status)
     }

@@ -1,4 +1,4 @@
-//! Takes a script line by line on a real cluster, and prints its transcript.
+//! Runs a script line by line on a real cluster, and prints its transcript.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -32,15 +32,15 @@ use super::warden::Warden;
 use super::{fit, judge, names, tables};
 use crate::run::{EXIT_CHECK_FAILED, EXIT_OK, Remarks, RunOptions, print};
 
-/// How long `until` waits if it names no limit, as on the simulator.
+/// Default limit of `until`, the same as in the simulator.
 const UNTIL: Duration = Duration::from_secs(60);
-/// How long after a line it is listened for what background jobs print because of it.
+/// How long to wait for output from background jobs after each line.
 const JOBS_LISTEN: Duration = Duration::from_millis(150);
 
 /// Runs the lines and returns the exit status of `lab run`.
 ///
 /// # Errors
-/// A process cannot be started, or nothing can be written.
+/// A process can't be started, or the output can't be written.
 pub(super) fn conduct(
     programs: Programs,
     options: &RunOptions,
@@ -63,31 +63,31 @@ pub(super) fn conduct(
     Ok(if conductor.failed_checks > 0 { EXIT_CHECK_FAILED } else { EXIT_OK })
 }
 
-/// A script under way. Fields are dropped in their order: the warden last, when all processes are
-/// gone.
+/// State of a running script. Fields are dropped in order, so the watchdog must stay last to
+/// outlive all processes.
 struct Conductor {
     clients: BTreeMap<ClientName, Client>,
     cluster: Option<Cluster>,
     /// Ids of the leases that were granted, in order.
     leases: Vec<String>,
     failed_checks: u32,
-    /// What the next cluster is to be.
+    /// Size of the next cluster.
     nodes: u8,
     flags: Flags,
-    /// What the next cluster starts from, if not from nothing.
+    /// The backup that the next cluster starts from, if any.
     base: Option<Base>,
-    /// The directories that `etcdutl` has made.
+    /// Data directories that `etcdutl` has restored.
     restored: BTreeMap<String, Restore>,
-    /// How many clusters there were.
+    /// Number of clusters started so far.
     clusters: u32,
     programs: Programs,
     folder: PathBuf,
-    /// Where `etcdctl` and `etcdutl` run. What they write there outlives a cluster.
+    /// Working directory of `etcdctl` and `etcdutl`. Its files outlive a cluster.
     files: PathBuf,
     warden: Rc<RefCell<Warden>>,
 }
 
-/// Whoever types.
+/// One client's shell state.
 #[derive(Default)]
 struct Client {
     variables: Variables,
@@ -123,7 +123,7 @@ impl Conductor {
         })
     }
 
-    /// Does a line, and tells what it and the background jobs printed.
+    /// Runs a line, and returns its output together with that of background jobs.
     fn take(&mut self, line: &Line) -> io::Result<TerminalEntry> {
         let client = line.client.clone().unwrap_or_else(ClientName::usual);
         if fit::needs_cluster(&line.command) && self.cluster.is_none() {
@@ -156,8 +156,8 @@ impl Conductor {
         Ok(())
     }
 
-    /// `nodes`, `seed`: the old cluster goes, and whatever ran on it; the new one starts with the
-    /// first line that needs it.
+    /// Stops the cluster and its jobs, for `nodes` and `seed`. The next cluster starts at the first
+    /// line that needs it.
     fn end_cluster(&mut self) -> Option<(Addresses, TcpListener)> {
         self.clients.values_mut().for_each(|client| client.jobs.clear());
         self.leases.clear();
@@ -165,7 +165,7 @@ impl Conductor {
         self.cluster.take().map(Cluster::end).or(unused)
     }
 
-    /// `nodes 3 from new`.
+    /// Runs a line such as `nodes 3 from new`.
     fn start_from(&mut self, nodes: u8, from: &str) -> Result<(), Failure> {
         let Some(restore) = self.restored.get(from).cloned() else {
             return Err(Failure::Refused(format!("there is no data directory {from}")));
@@ -223,7 +223,7 @@ impl Conductor {
         Ok(Output::default())
     }
 
-    /// Lines that do something to the processes.
+    /// Runs the commands that control or inspect the etcd processes.
     fn steer(&mut self, command: &Command) -> Result<Output, Failure> {
         let Some(cluster) = &mut self.cluster else { return Ok(Output::default()) };
         match command {
@@ -284,7 +284,7 @@ impl Conductor {
         self.clients.get(client)?.variables.get(name)
     }
 
-    /// `$n2`: the member id of n2, where the line asks for it.
+    /// Member IDs by node name, for expanding variables such as `$n2`.
     fn member_ids(&mut self) -> BTreeMap<String, String> {
         let Some(cluster) = &mut self.cluster else { return BTreeMap::new() };
         let all: Vec<_> = cluster.all().collect();
@@ -364,7 +364,7 @@ impl Conductor {
         }
     }
 
-    /// Starts the real etcdctl, or says why this line does not get that far.
+    /// Starts the real etcdctl, or returns the error output of a rejected line.
     fn start(
         &self,
         words: &[String],
@@ -377,7 +377,7 @@ impl Conductor {
             Ok(line) => line,
             Err(outside) => return Ok(Err(Output::error(outside, exit::BAD_ARGUMENTS))),
         };
-        // Another etcdctl may understand what the lab refuses, and then nobody has checked it.
+        // Another etcdctl version may accept a line that the lab can't parse, and so can't check.
         if let (false, Some(refusal)) = (self.programs.is_followed, &line.refusal) {
             return Ok(Err(refusal.clone().into()));
         }
@@ -386,11 +386,11 @@ impl Conductor {
         Etcdctl::start(order, &self.warden).map(Ok)
     }
 
-    /// What etcdctl wrote, as the transcript has it.
+    /// Converts etcdctl's output to transcript form.
     fn output(&self, (stdout, stderr): (String, String), exit: i32) -> Output {
         let Some(cluster) = &self.cluster else { return Output { stdout, stderr, exit } };
         let stderr = names::without_log_lines(&stderr);
-        // A table was drawn for the addresses; the names are shorter.
+        // Node names are shorter than addresses, so tables need new column widths.
         let named = |text: &str| match cluster.addresses.to_lab(text) {
             named if named == text => named,
             named => tables::redraw(&named),
@@ -407,7 +407,7 @@ impl Conductor {
         Ok(job.process.end_by(Signal::TERM)?)
     }
 
-    /// What jobs have written since the last line, each line with its job's number before it.
+    /// Collects new output from background jobs, prefixing each line with its job number.
     fn listen_to_jobs(&mut self) -> io::Result<String> {
         if self.clients.values().all(|client| client.jobs.is_empty()) {
             return Ok(String::new());
@@ -464,8 +464,8 @@ impl Conductor {
     }
 }
 
-/// Makes the run's own folder. It is always a new one: a folder that is already there could hold
-/// links to other places, or the data of an earlier cluster.
+/// Creates the run's temporary folder. An existing folder is never reused, since it could contain
+/// symlinks or an earlier cluster's data.
 fn new_folder() -> io::Result<PathBuf> {
     let name = format!("raft-lab-{}", std::process::id());
     let mut folder = std::env::temp_dir().join(&name);
@@ -481,7 +481,7 @@ fn new_folder() -> io::Result<PathBuf> {
     }
 }
 
-/// `status`: what servers tell of it. The end of their logs they do not.
+/// Runs `status`. Servers don't report their last log index, so that column shows `-`.
 fn status(cluster: &mut Cluster) -> Output {
     let look = cluster.look();
     let mut stdout = status_row(["NODE", "ROLE", "TERM", "LOG", "COMMIT", "APPLIED"]);
@@ -509,7 +509,7 @@ fn status(cluster: &mut Cluster) -> Output {
     Output { stdout, ..Output::default() }
 }
 
-/// In the columns that the simulator's table has.
+/// Formats a row with the same columns as the simulator's table.
 fn status_row([node, role, term, log, commit, applied]: [&str; 6]) -> String {
     format!("{node:<5}{role:<15}{term:>5}{log:>6}{commit:>8}{applied:>9}\n")
 }

@@ -18,14 +18,14 @@ use super::process::{self, Process};
 use super::reach::{Admitted, NOWHERE};
 use super::warden::Warden;
 
-/// After how long a command that would go on for ever is interrupted.
+/// Time limit for commands that have no timeout of their own, such as `watch`.
 const ENDLESS: Duration = Duration::from_secs(10);
-/// After how long any other is: longer than whatever a script waits for.
+/// Time limit for all other commands. It is longer than any wait in a script.
 const STUCK: Duration = Duration::from_secs(600);
-/// How long a command that was told to end may take.
+/// Time allowed for a command to exit after a signal.
 const TO_END: Duration = Duration::from_secs(3);
 
-/// What is to be run.
+/// A program to run, with its arguments, working directory and input.
 #[derive(Clone, Debug)]
 pub(super) struct Order<'a> {
     pub(super) program: &'a Path,
@@ -45,7 +45,7 @@ pub(super) struct Etcdctl {
     missing: Option<String>,
 }
 
-/// What a program has written so far.
+/// Buffered output of a running program.
 #[derive(Debug)]
 struct Pipe {
     text: Arc<Mutex<Vec<u8>>>,
@@ -53,7 +53,7 @@ struct Pipe {
 }
 
 impl Etcdctl {
-    /// Starts it.
+    /// Starts the program, and threads that read its output.
     pub(super) fn start(order: Order, warden: &Rc<RefCell<Warden>>) -> io::Result<Etcdctl> {
         let Admitted { words, variables, missing, .. } = order.line;
         let mut command = process::command(order.program);
@@ -68,7 +68,7 @@ impl Etcdctl {
         let child = process.child();
         if let Some(mut stdin) = child.stdin.take() {
             let input = order.input;
-            // It may end before it has read everything.
+            // The program may exit without reading all its input.
             std::thread::spawn(move || stdin.write_all(input.as_bytes()));
         }
         let (stdout, stderr) = (Pipe::read(child.stdout.take()), Pipe::read(child.stderr.take()));
@@ -76,7 +76,8 @@ impl Etcdctl {
         Ok(Etcdctl { process, stdout, stderr, limit, missing })
     }
 
-    /// Waits for its end; interrupts it if that does not come. Gives the exit status of a shell.
+    /// Waits for the program to exit, and interrupts it at the time limit. Returns a shell-style
+    /// exit status.
     pub(super) fn wait(&mut self) -> io::Result<i32> {
         if let Some(status) = self.process.wait(self.limit)? {
             return Ok(exit_status(status));
@@ -85,12 +86,12 @@ impl Etcdctl {
         Ok(128 + Signal::INT.as_raw())
     }
 
-    /// Whether it has ended.
+    /// Whether the program has exited.
     pub(super) fn has_ended(&mut self) -> io::Result<bool> {
         Ok(self.process.ended()?.is_some())
     }
 
-    /// Tells it to end, and if it does not listen, ends it.
+    /// Sends a signal, then kills the program if it doesn't exit in time.
     pub(super) fn end_by(&mut self, signal: Signal) -> io::Result<()> {
         self.process.signal(signal)?;
         if self.process.wait(TO_END)?.is_none() {
@@ -99,19 +100,19 @@ impl Etcdctl {
         Ok(())
     }
 
-    /// Everything that it wrote and was not taken yet: standard output and standard error.
+    /// Takes the remaining standard output and standard error of a program that has exited.
     pub(super) fn take_all(&mut self) -> (String, String) {
         let stderr = self.stderr.take_all();
         (self.stdout.take_all(), self.name_missing(stderr))
     }
 
-    /// Likewise, whole lines only, of one that may still be writing.
+    /// Takes the complete lines that a running program has written so far.
     pub(super) fn take_lines(&mut self) -> (String, String) {
         let stderr = self.stderr.take_lines();
         (self.stdout.take_lines(), self.name_missing(stderr))
     }
 
-    /// The text with the name that the script used for a program that is not found.
+    /// Replaces [`NOWHERE`] with the program name that the script used.
     fn name_missing(&self, text: String) -> String {
         match &self.missing {
             Some(program) => text.replace(NOWHERE, program),
@@ -139,7 +140,7 @@ impl Pipe {
         Pipe { text, reader }
     }
 
-    /// Of a program that has ended: waits until everything was read.
+    /// Reads to the end of the output. The program must have exited.
     fn take_all(&mut self) -> String {
         if let Some(reader) = self.reader.take() {
             let _ = reader.join();
@@ -161,12 +162,12 @@ impl Pipe {
     }
 }
 
-/// As a shell tells it: 128 and the signal's number for one that was killed.
+/// Shell-style exit status: 128 plus the signal number if the process was killed.
 fn exit_status(status: ExitStatus) -> i32 {
     status.code().or_else(|| status.signal().map(|signal| 128 + signal)).unwrap_or(1)
 }
 
-/// etcdctl's commands, to find the one in a line among its flags.
+/// Names of etcdctl's commands, used to tell the command from flag values.
 const COMMANDS: [&str; 20] = [
     "alarm",
     "auth",
@@ -190,7 +191,8 @@ const COMMANDS: [&str; 20] = [
     "watch",
 ];
 
-/// A line from its command on. If `lock` runs another etcdctl, that line counts.
+/// The words from the command name onwards. If `lock` runs another etcdctl, returns that inner
+/// command.
 fn command(words: &[String]) -> Option<&[String]> {
     let place = words.iter().position(|word| COMMANDS.contains(&word.as_str()))?;
     let (name, rest) = words.get(place..)?.split_first()?;
@@ -201,13 +203,13 @@ fn command(words: &[String]) -> Option<&[String]> {
     }
 }
 
-/// Whether a line runs until it is interrupted, or may, where nobody answers.
+/// Whether a command has no timeout, and so may run until it is interrupted.
 fn is_endless(words: &[String]) -> bool {
     let invocation = Invocation::parse(words, &Environment::new(), Release::default());
     invocation.is_ok_and(|invocation| !invocation.command.has_timeout())
 }
 
-/// Whether a line changes who belongs to the cluster.
+/// Whether a command may change the cluster's membership.
 pub(super) fn changes_members(words: &[String]) -> bool {
     command(words).and_then(<[String]>::first).is_some_and(|word| word == "member")
 }
@@ -236,7 +238,8 @@ mod tests {
         line.split(' ').map(str::to_owned).collect()
     }
 
-    /// Proves: those that never end by themselves are known, and keys of these names are none.
+    /// Proves: commands without a timeout are recognised, and keys with the same names aren't
+    /// mistaken for them.
     #[test]
     fn endless_commands_are_known() {
         for line in [

@@ -1,5 +1,4 @@
-//! What an `etcdutl` line can reach: files below the folder of the run, and addresses of its nodes.
-//! And a backup that it has restored, from which `nodes … from` starts a cluster.
+//! Restricts `etcdutl` to the run's own folder and nodes, and restores backups for `nodes … from`.
 
 use std::cell::RefCell;
 use std::io;
@@ -17,13 +16,13 @@ use super::programs::Programs;
 use super::reach::{Admitted, Bounds, Outside, Reach};
 use super::warden::Warden;
 
-/// Flags that have addresses of members.
+/// Flags whose values are member addresses.
 const ADDRESSES: [(&str, Reach); 2] =
     [("--initial-cluster", Reach::NamedPeers), ("--initial-advertise-peer-urls", Reach::Peers)];
 
 impl Bounds<'_> {
-    /// Checks the words after `etcdutl`, and puts addresses in place of names. Every word that is
-    /// not an address must be a plain file name, whatever the real program takes it for.
+    /// Checks the arguments of `etcdutl`, and replaces node names with addresses. Every other
+    /// argument must be a safe file name, even if it isn't used as one.
     pub(super) fn admit_utility(&self, words: &[String]) -> Result<Admitted, Outside> {
         let mut admitted = Vec::new();
         let mut rest = words.iter();
@@ -45,18 +44,17 @@ impl Bounds<'_> {
     }
 }
 
-/// What a new cluster starts from: a backup, and the addresses of its members, which are part of
-/// their data.
+/// A backup to start a cluster from, and the member addresses to write into the restored data.
 #[derive(Debug)]
 pub(super) struct Base {
     pub(super) restore: Restore,
-    /// Where the backup is.
+    /// Folder that contains the backup.
     pub(super) files: PathBuf,
     pub(super) addresses: Addresses,
     pub(super) claim: TcpListener,
 }
 
-/// What a line restores, if it does.
+/// Parses a `snapshot restore` command. `None` for any other command.
 pub(super) fn restored(words: &[String], release: Release) -> Option<Restore> {
     match Utility::parse(words, release) {
         Ok(Utility::Restore(restore)) => Some(restore),
@@ -65,8 +63,7 @@ pub(super) fn restored(words: &[String], release: Release) -> Option<Restore> {
 }
 
 impl Base {
-    /// Restores the backup for one member, as the script's line did: each needs a directory of its
-    /// own.
+    /// Repeats the script's restore for one member, since each needs its own data directory.
     pub(super) fn make(
         &self,
         node: NodeId,

@@ -1,4 +1,4 @@
-//! What a real cluster on this machine cannot do, said before anything runs.
+//! Finds script lines that a real cluster doesn't support, before anything runs.
 
 use script::predicate::{Atom, Predicate, Quantity, RoleName};
 use script::{At, Command, EtcdctlLine, Line, ScriptError};
@@ -7,7 +7,7 @@ use sim::NODES_MAX;
 
 use super::settings;
 
-/// Every line that cannot run on a real cluster, and why.
+/// Returns an error for each line that can't run on a real cluster.
 pub(super) fn unfit(lines: &[Line]) -> Vec<ScriptError> {
     let mut runs = false;
     let mut complaints = Vec::new();
@@ -23,7 +23,7 @@ pub(super) fn unfit(lines: &[Line]) -> Vec<ScriptError> {
     complaints
 }
 
-/// An error at the first character of a line that is not blank.
+/// An error located at the line's first non-blank character.
 pub(super) fn complaint(line: &Line, message: String) -> ScriptError {
     let indent = line.source.chars().take_while(|next| next.is_whitespace()).count();
     let column = u32::try_from(indent + 1).unwrap_or(u32::MAX);
@@ -50,7 +50,7 @@ pub(super) fn needs_cluster(command: &Command) -> bool {
     )
 }
 
-/// Why a line cannot run; `runs` says whether the cluster runs already.
+/// Why a line can't run, if it can't. `runs` is true if the cluster has already started.
 fn why_unfit(line: &Line, runs: bool) -> Option<String> {
     let real = "a real cluster (--engine etcd)";
     match line.at {
@@ -107,7 +107,7 @@ fn why_unfit(line: &Line, runs: bool) -> Option<String> {
     }
 }
 
-/// What of a predicate nobody can see on a real cluster.
+/// Describes the first part of a predicate that real etcd can't evaluate.
 fn unseen(predicate: &Predicate) -> Option<String> {
     match predicate {
         Predicate::Atom(atom) => unseen_atom(atom).map(|why| format!("`{atom}`: {why}")),
@@ -178,7 +178,7 @@ mod tests {
         unfit(&lines).iter().map(|error| (error.line, error.column)).collect()
     }
 
-    /// Proves: what a real cluster can do passes.
+    /// Proves: every command that a real cluster supports is accepted.
     #[test]
     fn real_clusters_can_do_much() {
         let script = "nodes 5\nuntil leader and not quorum lost limit 5s\nassert leader is n1 or \
@@ -188,7 +188,7 @@ mod tests {
         assert_eq!(complaints(script), []);
     }
 
-    /// Proves: each line that it cannot do is told with its place, all of them at once.
+    /// Proves: all unsupported lines are reported together, with line and column.
     #[test]
     fn every_unfit_line_is_told() {
         let script = "until leader\n  cut n1 n2\nheal\nloss n1 -> n2 5%\ndrop m1\nclock n1 2x\n\
@@ -198,7 +198,7 @@ mod tests {
         assert_eq!(complaints(script), expected);
     }
 
-    /// Proves: predicates that nobody can see there are refused, deep inside others too.
+    /// Proves: predicates that real etcd can't evaluate are rejected, even when nested.
     #[test]
     fn unseen_predicates_are_told() {
         for predicate in [
@@ -216,7 +216,7 @@ mod tests {
         }
     }
 
-    /// Proves: settings are for the cluster that starts below them.
+    /// Proves: settings must come before the cluster starts.
     #[test]
     fn settings_stand_before_their_cluster() {
         assert_eq!(complaints("set heartbeat 50ms\nuntil leader\n"), []);

@@ -1,6 +1,6 @@
-//! Predicates, judged by asking the servers.
+//! Evaluates predicates by querying the servers.
 //!
-//! What nobody could see there was refused before the run (`fit`); here it is false.
+//! `fit` rejects unsupported predicates before the run. Here they evaluate to false.
 
 use script::NodeRef;
 use script::predicate::{Atom, Equality, KeyState, Place, Predicate, Quantity, RoleName};
@@ -16,7 +16,7 @@ pub(super) fn holds(predicate: &Predicate, cluster: &mut Cluster) -> bool {
     Scene { cluster, look: &look }.holds(predicate)
 }
 
-/// The cluster, and what was seen of it at one moment.
+/// The cluster, and the result of one poll.
 struct Scene<'a> {
     cluster: &'a mut Cluster,
     look: &'a Look,
@@ -85,7 +85,7 @@ impl Scene<'_> {
         self.look.leader(self.cluster)
     }
 
-    /// The node that is meant, if there is one now.
+    /// Resolves a reference such as `leader` to a node ID, if there is such a node now.
     fn resolve(&mut self, node: NodeRef) -> Option<NodeId> {
         match node {
             NodeRef::Node(id) => (1..=self.cluster.count()).contains(&id.0).then_some(id),
@@ -108,7 +108,7 @@ impl Scene<'_> {
         let Some(status) = self.look.status(id) else { return false };
         let found = match status.leader {
             leader if leader == status.id => Some(RoleName::Leader),
-            // Without a leader it may be a follower or a candidate: servers do not tell.
+            // A node without a leader may be a follower or a candidate: its status doesn't say.
             0 => None,
             _ => Some(RoleName::Follower),
         };
@@ -161,7 +161,7 @@ impl Scene<'_> {
         }
     }
 
-    /// The members; all nodes if nobody answers.
+    /// The current members, or all nodes if none answered.
     fn places(&self) -> Vec<NodeId> {
         if self.look.members.is_empty() {
             return self.cluster.all().collect();
@@ -184,7 +184,7 @@ impl Scene<'_> {
         }
     }
 
-    /// A node that does not answer has no store that anything could be said about.
+    /// Checks a key on one node. Always false if the node doesn't answer.
     fn key_holds_on(&mut self, key: &str, state: &KeyState, id: NodeId) -> bool {
         if self.cluster.condition(id) != Condition::Running {
             return false;
@@ -193,7 +193,7 @@ impl Scene<'_> {
         ask::value(port, key).is_some_and(|found| state.holds(found.as_deref()))
     }
 
-    /// Everybody is up, has applied all that is committed, and holds the same.
+    /// Whether all members are up, have applied every committed entry, and have equal stores.
     fn agreed(&mut self) -> bool {
         let (mut ends, mut hashes) = (Vec::new(), Vec::new());
         for id in self.places() {
@@ -202,7 +202,7 @@ impl Scene<'_> {
                 return false;
             }
             ends.push((status.commit, status.revision));
-            // A learner does not tell its hash.
+            // Learners don't serve hash requests.
             if !status.learner {
                 hashes.push(ask::hash(self.cluster.addresses.client_port(id)));
             }
@@ -216,7 +216,7 @@ impl Scene<'_> {
 mod tests {
     use super::*;
 
-    /// Proves: a key that is not there has no value, and so another than the one named.
+    /// Proves: a missing key differs from every value, and an empty value isn't a missing key.
     #[test]
     fn values_are_compared() {
         let (is, is_not) = (KeyState::Is("a".to_owned()), KeyState::IsNot("a".to_owned()));

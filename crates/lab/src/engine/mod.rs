@@ -1,16 +1,16 @@
 //! `lab run --engine etcd`: the same script on a real etcd cluster on this machine.
 //!
-//! The cluster is made of `etcd` processes on loopback, with data of their own in a folder of their
-//! own; `etcdctl` lines go to the real program; `crash` is SIGKILL, `pause` SIGSTOP. The transcript
-//! has the form that the simulator's has (design §8). That is how expected transcripts are
-//! recorded, and how a learner takes a lesson home.
+//! The cluster consists of `etcd` processes on loopback, with their data in a temporary folder.
+//! `etcdctl` lines run the real program, `crash` sends SIGKILL, and `pause` sends SIGSTOP. The
+//! transcript has the same format as the simulator's (design §8). Tests use this engine to record
+//! expected transcripts, and learners use it to repeat a lesson on real etcd.
 //!
-//! Before anything runs, [`fit`] finds the lines that a real cluster cannot do, and [`ahead`] those
-//! that would reach beyond it. [`programs`] finds etcd. Then [`conduct`] goes from line to line: it
-//! steers the [`cluster`], runs [`etcdctl`] and [`etcdutl`] within the bounds of [`reach`], or lets
-//! [`judge`] decide what `until` and `assert` ask. Only [`ask`] talks to a server itself, and only
-//! [`names`] knows both a node's name and its port. [`warden`] ends every process, whatever happens
-//! to `lab`.
+//! Before anything runs, [`fit`] rejects lines that a real cluster doesn't support, and [`ahead`]
+//! rejects lines that would reach outside it. [`programs`] finds etcd. [`conduct`] then runs each
+//! line: it controls the [`cluster`], runs [`etcdctl`] and [`etcdutl`] within the limits of
+//! [`reach`], or has [`judge`] evaluate `until` and `assert`. Only [`ask`] talks to servers
+//! directly, and only [`names`] maps node names to ports. [`watchdog`] kills every process, even if
+//! `lab` crashes.
 
 #[cfg(unix)]
 mod ahead;

@@ -1,37 +1,37 @@
 //! Node names and the loopback addresses behind them.
 //!
-//! In a script and in its transcript nodes are `n1:2379` for clients and `n1:2380` for each other;
-//! really they are ports of 127.0.0.1.
+//! Scripts and transcripts use `n1:2379` as the client address and `n1:2380` as the peer address.
+//! The real addresses are ports on 127.0.0.1.
 
 use std::net::TcpListener;
 
 use sim::NODES_MAX;
 use sim::member::raft_core::NodeId;
 
-/// Ports of all nodes that there could be.
+/// Ports for the maximum number of nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Addresses {
-    /// For each node, the port for clients and the one for the other nodes.
+    /// Client port and peer port of each node.
     ports: Vec<(u16, u16)>,
 }
 
-/// What a port is for.
+/// Whether a port serves clients or peers.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Door {
     Client,
     Peer,
 }
 
-/// Below what systems give to outgoing connections, so that nobody takes a port while its node is
-/// down; five digits, so that none is another's beginning.
+/// Start of the port range. The range is below the ephemeral ports, so no outgoing connection takes
+/// a crashed node's port. All ports have five digits, so none is a prefix of another.
 const FIRST_PORT: u16 = 10_100;
 const LAST_PORT: u16 = 32_000;
-/// Ports of a run: one for its claim, two for each node that there could be.
+/// Ports per run: one to reserve the block, and two for each possible node.
 const PORTS: u16 = 1 + 2 * NODES_MAX as u16;
 
 impl Addresses {
-    /// Finds free ports and claims them. While the claim lives, no other run takes the port of a node
-    /// that is down. `salt` is where the search starts, for runs side by side.
+    /// Finds a block of free ports and reserves it. While the returned listener is open, no other
+    /// run uses the block. `salt` varies where the search starts, for parallel runs.
     pub(super) fn free(salt: u32) -> Option<(Addresses, TcpListener)> {
         let listen = |port| TcpListener::bind(("127.0.0.1", port)).ok();
         let blocks = (LAST_PORT - FIRST_PORT) / PORTS;
@@ -53,27 +53,27 @@ impl Addresses {
         if door == Door::Client { pair.0 } else { pair.1 }
     }
 
-    /// The port for clients.
+    /// A node's client port.
     pub(super) fn client_port(&self, node: NodeId) -> u16 {
         self.port(node, Door::Client)
     }
 
-    /// How an endpoint is named to etcdctl.
+    /// A node's address for `--endpoints`.
     pub(super) fn endpoint(&self, node: NodeId) -> String {
         format!("127.0.0.1:{}", self.port(node, Door::Client))
     }
 
-    /// Where clients find a node.
+    /// A node's client URL.
     pub(super) fn client_url(&self, node: NodeId) -> String {
         format!("http://{}", self.endpoint(node))
     }
 
-    /// Where other nodes find a node.
+    /// A node's peer URL.
     pub(super) fn peer_url(&self, node: NodeId) -> String {
         format!("http://127.0.0.1:{}", self.port(node, Door::Peer))
     }
 
-    /// What a program wrote, with the nodes' names for their addresses.
+    /// Replaces loopback addresses with node names in a program's output.
     pub(super) fn to_lab(&self, text: &str) -> String {
         let mut named = text.to_owned();
         for (number, (client, peer)) in (1..).zip(&self.ports) {
@@ -85,10 +85,9 @@ impl Addresses {
     }
 }
 
-/// Standard error of etcdctl without the log lines that its client library writes into it, and that
-/// of etcdutl without its own, which have a time and tabs.
+/// Removes log lines from standard error: etcdctl's JSON lines and etcdutl's tab-separated ones.
 pub(super) fn without_log_lines(text: &str) -> String {
-    // One that ends the program says why, and stays.
+    // Keep fatal messages, because they explain why the program exited.
     let is_log = |line: &str| {
         ["debug", "info", "warn"].iter().any(|level| {
             line.starts_with(&format!("{{\"level\":\"{level}\"")) && line.trim_end().ends_with('}')
@@ -112,7 +111,7 @@ mod tests {
 
     use super::*;
 
-    /// Proves: addresses in what etcdctl writes come back as names.
+    /// Proves: addresses in etcdctl's output are replaced with node names.
     #[test]
     fn addresses_become_names() {
         let lab = |text: &str| Addresses::example().to_lab(text);
@@ -121,7 +120,7 @@ mod tests {
         assert_eq!(lab("127.0.0.1:9 20002"), "127.0.0.1:9 20002");
     }
 
-    /// Proves: a run has different, free ports, and another run gets others while its claim lives.
+    /// Proves: a run's ports are distinct and free, and a concurrent run gets different ones.
     #[test]
     fn runs_do_not_share_ports() {
         let salt = std::process::id();
@@ -136,7 +135,7 @@ mod tests {
         drop(claim);
     }
 
-    /// Proves: the client library's warnings go, and what etcdctl itself writes stays.
+    /// Proves: the client library's warnings are removed, and etcdctl's own errors are kept.
     #[test]
     fn log_lines_are_left_out() {
         let text =

@@ -1,4 +1,4 @@
-//! A child process that is killed when it goes out of sight.
+//! A child process that is killed on drop.
 
 use std::cell::RefCell;
 use std::io;
@@ -12,10 +12,10 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::warden::Warden;
 
-/// How often it is looked whether a process has ended.
+/// Interval between checks for a process's exit.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 
-/// A program without the variables around `lab` that could lead it to another server.
+/// Builds a command without the etcd and proxy variables that could redirect it to another server.
 pub(super) fn command(program: &Path) -> Command {
     let mut command = Command::new(program);
     for (name, _) in std::env::vars_os() {
@@ -27,17 +27,17 @@ pub(super) fn command(program: &Path) -> Command {
     command
 }
 
-/// A running process, known to the warden.
+/// A running process, registered with the watchdog.
 #[derive(Debug)]
 pub(super) struct Process {
     child: Child,
     warden: Rc<RefCell<Warden>>,
-    /// Set once it has ended and was waited for.
+    /// Exit status, once the process has been reaped.
     ended: Option<ExitStatus>,
 }
 
 impl Process {
-    /// Starts it in a group of its own, so that Ctrl-C in the terminal reaches `lab` alone.
+    /// Starts the process in its own process group, so that Ctrl-C reaches only `lab`.
     pub(super) fn start(
         command: &mut Command,
         warden: &Rc<RefCell<Warden>>,
@@ -48,12 +48,12 @@ impl Process {
         Ok(process)
     }
 
-    /// Its pipes.
+    /// The underlying child, for access to its pipes.
     pub(super) fn child(&mut self) -> &mut Child {
         &mut self.child
     }
 
-    /// Sends a signal; to one that has ended, nothing.
+    /// Sends a signal, unless the process has already exited.
     pub(super) fn signal(&mut self, signal: Signal) -> io::Result<()> {
         if self.ended()?.is_none() {
             kill_process(Pid::from_child(&self.child), signal)?;
@@ -61,7 +61,7 @@ impl Process {
         Ok(())
     }
 
-    /// How it ended, if it has.
+    /// The exit status, if the process has exited.
     pub(super) fn ended(&mut self) -> io::Result<Option<ExitStatus>> {
         if self.ended.is_none()
             && let Some(status) = self.child.try_wait()?
@@ -72,7 +72,7 @@ impl Process {
         Ok(self.ended)
     }
 
-    /// Waits until it has ended, no longer than `limit`.
+    /// Waits up to `limit` for the process to exit.
     pub(super) fn wait(&mut self, limit: Duration) -> io::Result<Option<ExitStatus>> {
         let end = Instant::now() + limit;
         loop {
@@ -93,7 +93,7 @@ impl Process {
 
 impl Drop for Process {
     fn drop(&mut self) {
-        // If this fails, the warden will see to it.
+        // If this fails, the watchdog kills the process later.
         let _ = self.kill();
     }
 }

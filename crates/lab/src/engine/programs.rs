@@ -9,22 +9,22 @@ use sim::member::Release;
 
 use super::process::command;
 
-/// The programs, and which etcd it is.
+/// Paths and version of the installed etcd programs.
 #[derive(Clone, Debug)]
 pub(super) struct Programs {
     pub(super) etcd: PathBuf,
     pub(super) etcdctl: PathBuf,
-    /// Few scripts need it, and not every package has it.
+    /// Optional, since few scripts need it and some packages omit it.
     pub(super) etcdutl: Option<PathBuf>,
-    /// As in `3.5.1`.
+    /// Version of etcd, such as `3.5.1`.
     pub(super) version: String,
-    /// The release of the lab that is nearest to it.
+    /// The closest release that the lab simulates.
     pub(super) release: Release,
-    /// Whether `etcdctl` is 3.5.1, which reads every line as the lab does.
+    /// Whether `etcdctl` is version 3.5.1, which parses every line exactly as the lab does.
     pub(super) is_followed: bool,
 }
 
-/// Why there is no etcd to run on.
+/// Why no usable etcd was found.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "--engine etcd needs etcd and etcdctl on PATH, and {0}.\n\
@@ -34,10 +34,10 @@ pub(super) struct Programs {
 )]
 pub(super) struct Missing(String);
 
-/// Looks in the folders of `path`.
+/// Searches the folders in `path` for the programs.
 ///
 /// # Errors
-/// A program is not there, or does not run.
+/// A program is missing or doesn't run.
 pub(super) fn find(path: Option<&OsStr>) -> Result<Programs, Missing> {
     let etcd = program("etcd", path)?;
     let etcdctl = program("etcdctl", path)?;
@@ -69,7 +69,7 @@ fn is_program(file: &Path) -> bool {
     file.metadata().is_ok_and(|data| data.is_file() && data.permissions().mode() & 0o111 != 0)
 }
 
-/// `3.5.1` of `etcd Version: 3.5.1`.
+/// Extracts `3.5.1` from `etcd Version: 3.5.1`.
 fn version_in(text: &str) -> Option<&str> {
     text.lines().find_map(|line| line.strip_prefix("etcd Version: ")).map(str::trim)
 }

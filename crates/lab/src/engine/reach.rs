@@ -1,10 +1,10 @@
-//! What an `etcdctl` line can reach: the nodes of the run's own cluster and the run's own folder.
-//! ([`super::etcdutl`] does the same for `etcdutl`.)
+//! Restricts `etcdctl` to the run's own nodes and folder. [`super::etcdutl`] does the same for
+//! `etcdutl`.
 //!
-//! [`Bounds::admit`] reads a line as etcdctl does and rewrites it for the real program. This is the
-//! only place where a node's name becomes an address. An address that is not a node's name has
-//! nothing to become, so it is refused. The same check runs twice: for the whole script before
-//! anything starts ([`super::ahead`]), and for each line when its variables are known.
+//! [`Bounds::admit`] parses a line as etcdctl does, and rewrites it for the real program. Only this
+//! module turns node names in a line into addresses, and it rejects every other address. The check
+//! runs twice: on the whole script before anything starts ([`super::ahead`]), and on each line once
+//! its variables are known.
 
 use std::path::{Component, Path};
 
@@ -16,35 +16,35 @@ use sim::member::raft_core::NodeId;
 
 use super::names::Addresses;
 
-/// What a run has, as far as it is known.
+/// The nodes and the folder that a run may access.
 #[derive(Clone, Debug)]
 pub(super) struct Bounds<'a> {
-    /// Number of nodes; the next one can be added.
+    /// Number of nodes. A line may also add the next node as a member.
     pub(super) nodes: u8,
-    /// What a line asks if it names no node.
+    /// Default endpoints, for a line that names none.
     pub(super) started: Vec<NodeId>,
-    /// `None` before the cluster runs: names then stay names.
+    /// `None` before the cluster starts, in which case names aren't rewritten.
     pub(super) addresses: Option<&'a Addresses>,
-    /// Where etcdctl runs.
+    /// Working directory of etcdctl.
     pub(super) folder: Option<&'a Path>,
-    /// The real program, for a line inside `lock`.
+    /// Path of the real etcdctl, for commands nested in `lock`.
     pub(super) etcdctl: &'a Path,
-    /// The release that reads lines as the real program does.
+    /// The simulated release whose parser matches the real program.
     pub(super) release: Release,
 }
 
-/// A line that may run, for the real program.
+/// A checked command line, rewritten for the real program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Admitted {
     pub(super) words: Vec<String>,
     pub(super) variables: Vec<(String, String)>,
     /// The program that [`NOWHERE`] stands for.
     pub(super) missing: Option<String>,
-    /// What etcdctl 3.5.1 says if it refuses the line before it asks a server.
+    /// The usage error that etcdctl 3.5.1 would print without contacting a server, if any.
     pub(super) refusal: Option<UsageError>,
 }
 
-/// What a line would reach outside the run.
+/// Why a line was rejected for reaching outside the run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Outside {
     #[error("{0}")]
@@ -65,14 +65,14 @@ pub(super) enum Outside {
     VersionTwo(String),
 }
 
-/// Stands for a program that a script must not start. File names end at 255 bytes, so this one is
-/// on no PATH, and etcdctl says that it is not found.
+/// Placeholder for a program that a script must not start. It exceeds the 255-byte limit on file
+/// names, so etcdctl always reports it as not found.
 pub(super) const NOWHERE: &str = match std::str::from_utf8(&[b'x'; 256]) {
     Ok(name) => name,
     Err(_) => "",
 };
 
-/// What a flag's value, or that of its variable, can reach.
+/// The kind of resource that a flag or environment variable refers to.
 pub(super) enum Reach {
     Clients,
     Peers,
@@ -83,14 +83,14 @@ pub(super) enum Reach {
     Discovery,
 }
 
-/// `None` for a flag that reaches nothing.
+/// The kind of resource that a flag refers to, if any.
 fn reach(flag: &str, command: &str) -> Option<Reach> {
     Some(match flag {
         "endpoints" | "endpoint" | "peers" | "C" => Reach::Clients,
         "peer-urls" | "initial-advertise-peer-urls" => Reach::Peers,
         "initial-cluster" => Reach::NamedPeers,
         "data-dir" | "wal-dir" => Reach::File,
-        // It becomes the name of a folder.
+        // The restored data directory is named after this value.
         "name" if command == "snapshot restore" => Reach::File,
         "cacert" | "cert" | "key" | "dest-cacert" | "dest-cert" | "dest-key" | "ca-file"
         | "cert-file" | "key-file" => Reach::Certificate,
@@ -99,11 +99,11 @@ fn reach(flag: &str, command: &str) -> Option<Reach> {
     })
 }
 
-/// The programs of `lock` and `watch` beside etcdctl.
+/// Programs that `lock` and `watch` may run, apart from etcdctl.
 const PROGRAMS: [&str; 3] = ["echo", "true", "false"];
 
 impl Bounds<'_> {
-    /// Checks the words after `etcdctl` with its variables and its standard input.
+    /// Checks an etcdctl command's arguments, environment variables and standard input.
     pub(super) fn admit(
         &self,
         words: &[String],
@@ -123,7 +123,7 @@ impl Bounds<'_> {
         let is_flag = |flag: &GivenFlag| flag.name == "endpoints";
         let has_flag = reading.is_ok_and(|reading| reading.flags.iter().any(is_flag));
         let has_variable = own_variables.iter().any(|(name, _)| name == "ETCDCTL_ENDPOINTS");
-        // By the flag and not by its variable, since some commands complain about the variable.
+        // Use the flag, because some commands print a warning about the variable.
         if let Some(addresses) = self.addresses.filter(|_| !has_flag && !has_variable) {
             let list: Vec<String> =
                 self.started.iter().map(|node| addresses.endpoint(*node)).collect();
@@ -133,7 +133,8 @@ impl Bounds<'_> {
         Ok(admitted)
     }
 
-    /// The variables that etcdctl is given. To etcdctl, an empty one is not set.
+    /// Builds etcdctl's environment. Empty variables are dropped, since etcdctl treats them as
+    /// unset.
     fn variables(&self, variables: &Environment) -> Result<Vec<(String, String)>, Outside> {
         let mut own = Vec::new();
         for (name, value) in variables.iter().filter(|(_, value)| !value.is_empty()) {
@@ -149,8 +150,8 @@ impl Bounds<'_> {
         Ok(own)
     }
 
-    /// Checks a line that etcdctl cannot read. It reaches nothing, and still may not name another
-    /// server.
+    /// Checks a line that etcdctl can't parse. It won't connect anywhere, but still must not name
+    /// another server.
     fn look_through(&self, words: &[String]) -> Result<(), Outside> {
         for (place, word) in words.iter().enumerate().filter(|(_, word)| word.starts_with('-')) {
             let (name, value) = match word.split_once('=') {
@@ -164,7 +165,7 @@ impl Bounds<'_> {
         Ok(())
     }
 
-    /// The words for the real program, without the endpoints of a line that names none.
+    /// Rewrites the arguments for the real program. Doesn't add default endpoints.
     fn rewrite(
         &self,
         reading: &Reading,
@@ -177,7 +178,7 @@ impl Bounds<'_> {
         for flag in &reading.flags {
             let label = format!("--{}", flag.name);
             match reach(&flag.name, &reading.command) {
-                // etcdctl refuses the line before a server hears of the address.
+                // etcdctl rejects the line before it sends the address to a server.
                 Some(Reach::Peers) if refusal.is_some() => {}
                 Some(reach) => {
                     let value = self.value(&reach, &flag.value, &label)?;
@@ -196,8 +197,8 @@ impl Bounds<'_> {
         Ok(admitted)
     }
 
-    /// Checks the arguments. Returns the words that come after all others, and the places of the
-    /// command that the line runs.
+    /// Checks positional arguments. Returns the words to append, and the positions of the nested
+    /// command.
     fn arguments(
         &self,
         reading: &Reading,
@@ -219,7 +220,8 @@ impl Bounds<'_> {
                 }
             }
             ("lock", [name, command @ ..]) if !command.is_empty() => {
-                // Behind `--`, so that etcdctl leaves the flags of the inner command alone.
+                // Put the inner command after `--`, so that the outer etcdctl doesn't parse its
+                // flags.
                 let tail = ["--"].into_iter().chain(arguments.first().copied());
                 let tail = tail.map(str::to_owned).collect();
                 line.put(&[*name], None);
@@ -237,7 +239,7 @@ impl Bounds<'_> {
         Ok(nothing)
     }
 
-    /// What `lock` or `watch` runs.
+    /// Checks and rewrites the command that `lock` or `watch` runs.
     fn program(
         &self,
         command: &[String],
@@ -262,7 +264,8 @@ impl Bounds<'_> {
         Ok(real)
     }
 
-    /// A value with addresses in place of names. `label` is the flag or variable that has it.
+    /// Checks a value and replaces node names with addresses. `label` names the flag or variable in
+    /// errors.
     pub(super) fn value(&self, reach: &Reach, value: &str, label: &str) -> Result<String, Outside> {
         let all = |items: Vec<String>, one: &dyn Fn(&str) -> Result<String, Outside>| {
             let items: Result<Vec<String>, Outside> =
@@ -275,7 +278,7 @@ impl Bounds<'_> {
             Reach::Clients => {
                 let items = args::list(value).unwrap_or_else(|| vec![value.to_owned()]);
                 let is_empty = items.iter().all(|item| item.trim().is_empty());
-                // An empty item does no harm beside others, as in `n1,`.
+                // An empty item is harmless if the list has others, as in `n1,`.
                 return all(items, &|item| match item {
                     "" if !is_empty => Ok(String::new()),
                     item => self.client(item),
@@ -295,9 +298,9 @@ impl Bounds<'_> {
         Ok(value.to_owned())
     }
 
-    /// Where clients find the node that is named.
+    /// Resolves a node name to its client address.
     fn client(&self, name: &str) -> Result<String, Outside> {
-        // Beforehand, nobody knows how many members will be added.
+        // Before the run, the number of added members is unknown.
         let most = if self.addresses.is_some() { self.nodes } else { NODES_MAX };
         let node =
             endpoint(name, most).map_err(|_| Outside::Endpoint(no_endpoint(name, self.nodes)))?;
@@ -308,7 +311,7 @@ impl Bounds<'_> {
         })
     }
 
-    /// Where members find the node that is named. It may be the one that comes next.
+    /// Resolves a peer URL, which may belong to the next node to be added.
     fn peer(&self, url: &str) -> Result<String, Outside> {
         let last = if self.addresses.is_some() { self.nodes + 1 } else { NODES_MAX };
         let node = (1..=last.min(NODES_MAX)).map(NodeId).find(|node| *url == peer_url(*node));
@@ -322,7 +325,7 @@ impl Bounds<'_> {
         }
     }
 
-    /// A file has to be below the folder in which etcdctl runs, also when links are followed.
+    /// Checks that a file is inside etcdctl's working directory, and that its path has no symlinks.
     pub(super) fn file(&self, name: &str) -> Result<(), Outside> {
         let outside = || Err(Outside::File(name.to_owned()));
         let is_plain = |part: Component| matches!(part, Component::Normal(_) | Component::CurDir);
@@ -330,7 +333,7 @@ impl Bounds<'_> {
             return outside();
         }
         let Some(folder) = self.folder else { return Ok(()) };
-        // `snapshot save` writes a file of this second name first.
+        // `snapshot save` writes to a `.part` file first.
         for name in [name.to_owned(), format!("{name}.part")] {
             let mut path = folder.to_owned();
             for part in Path::new(&name).components() {
@@ -344,11 +347,11 @@ impl Bounds<'_> {
     }
 }
 
-/// The words of a line while some are replaced or left out.
+/// A command line being rewritten. Removed words are `None`.
 struct Rewritten(Vec<Option<String>>);
 
 impl Rewritten {
-    /// Puts a word, or nothing, where the words at these places are.
+    /// Removes the words at these positions, and puts `word`, if any, at the first of them.
     fn put(&mut self, places: &[usize], word: Option<String>) {
         let mut word = Some(word);
         for place in places {
@@ -359,14 +362,14 @@ impl Rewritten {
     }
 }
 
-/// What etcdctl says if it refuses a line by itself.
+/// The usage error that etcdctl itself would report for a line, if any.
 fn refusal(
     reading: &Reading,
     words: &[String],
     variables: &Environment,
     release: Release,
 ) -> Option<UsageError> {
-    // The simulator has no users, so it refuses these, and etcdctl does not.
+    // Ignore credentials: the lab's parser may reject them where real etcdctl doesn't.
     let is_user = |name: &str| matches!(name, "user" | "password");
     let users = reading.flags.iter().filter(|flag| is_user(&flag.name));
     let users: Vec<usize> = users.flat_map(|flag| flag.places.clone()).collect();
@@ -378,7 +381,7 @@ fn refusal(
     Invocation::parse(&words, &variables, release).err()
 }
 
-/// Checks the programs of a `watch` that are found in unusual places.
+/// Checks programs that `watch` could run through a flag value or its interactive input.
 fn check_watch(reading: &Reading, input: &str) -> Result<(), Outside> {
     // etcdctl takes the first `--` for the separator, even if it is the value of a flag.
     if reading.flags.iter().any(|flag| flag.value == "--") {
@@ -398,7 +401,7 @@ fn check_watch(reading: &Reading, input: &str) -> Result<(), Outside> {
     Ok(())
 }
 
-/// Refuses the commands of version 2 that use files, programs or new addresses.
+/// Rejects API version 2 commands that use files, programs or new addresses.
 fn check_version_two(command: &str, reading: &Reading, arguments: &[&str]) -> Result<(), Outside> {
     let is_harmless = match (command, arguments) {
         ("v2 backup", _) | ("v2 member", ["add" | "update", ..]) => false,
@@ -415,7 +418,8 @@ fn check_version_two(command: &str, reading: &Reading, arguments: &[&str]) -> Re
 mod tests {
     use super::*;
 
-    /// Three nodes that run, with the ports of [`Addresses::example`].
+    /// Checks a line against three nodes with the ports of [`Addresses::example`]. Two have
+    /// started.
     fn admit_in(folder: Option<&Path>, line: &str, input: &str) -> Result<Admitted, Outside> {
         let addresses = Addresses::example();
         let bounds = Bounds {
@@ -441,14 +445,14 @@ mod tests {
         admit_in(None, line, "")
     }
 
-    /// The line for the real program.
+    /// The rewritten command line.
     fn real(line: &str) -> String {
         admit(line).expect(line).words.join(" ")
     }
 
     const BOTH: &str = "--endpoints=127.0.0.1:20000,127.0.0.1:20002";
 
-    /// Proves: names of nodes become addresses, and a line without any gets those that run.
+    /// Proves: node names become addresses, and a line without endpoints gets all started nodes.
     #[test]
     fn names_become_addresses() {
         for (line, expected) in [
@@ -519,8 +523,8 @@ mod tests {
         }
     }
 
-    /// Proves: an empty variable does not send etcdctl to its default port, and variables that are
-    /// not etcdctl's stay out.
+    /// Proves: an empty variable doesn't send etcdctl to its default port, and unrelated variables
+    /// are dropped.
     #[test]
     fn variables_become_addresses() {
         let admitted =
@@ -533,8 +537,8 @@ mod tests {
         assert_eq!(admitted.words, ["get", "a"]);
     }
 
-    /// Proves: an etcdctl inside `lock` gets the cluster's addresses, so that it never asks its
-    /// default port.
+    /// Proves: an etcdctl nested in `lock` gets the cluster's addresses, and never uses the default
+    /// port.
     #[test]
     fn etcdctl_inside_lock_gets_addresses() {
         for (line, expected) in [
@@ -557,7 +561,7 @@ mod tests {
         }
     }
 
-    /// Proves: of other programs, only echo, true and false can start.
+    /// Proves: apart from etcdctl, only echo, true and false can run.
     #[test]
     fn other_programs_are_not_found() {
         for program in ["echo", "true", "false"] {
@@ -580,7 +584,7 @@ mod tests {
         assert!(!watch("watch b \"--\" etcdctl del a\n"));
     }
 
-    /// Proves: files stay in the run's folder, whichever way their names lead out of it.
+    /// Proves: every path that leads out of the run's folder is rejected.
     #[test]
     fn files_stay_in_the_folder() {
         let home = std::env::temp_dir().join(format!("raft-lab-reach-{}", std::process::id()));
@@ -618,7 +622,7 @@ mod tests {
         std::fs::remove_dir_all(home).expect("it can be removed");
     }
 
-    /// Proves: what etcdctl refuses by itself is left to it, and known.
+    /// Proves: lines with usage errors are passed to etcdctl, and marked as such.
     #[test]
     fn refusals_of_etcdctl_are_known() {
         for line in [

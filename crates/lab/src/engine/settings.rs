@@ -1,4 +1,4 @@
-//! `set …`: settings of the lab that are flags of etcd.
+//! Converts `set …` commands to etcd flags.
 
 use sim::{Setting, Switch};
 
@@ -9,7 +9,7 @@ pub(super) struct Flags(Vec<(&'static str, String)>);
 
 #[cfg(unix)]
 impl Flags {
-    /// Takes a setting on; a later one replaces an earlier one.
+    /// Adds a setting, replacing any earlier value.
     pub(super) fn set(&mut self, setting: Setting) {
         if let Some((name, value)) = flag(setting) {
             self.0.retain(|(known, _)| *known != name);
@@ -17,13 +17,13 @@ impl Flags {
         }
     }
 
-    /// As words of a command line.
+    /// The flags as command-line arguments.
     pub(super) fn words(&self) -> impl Iterator<Item = String> {
         self.0.iter().map(|(name, value)| format!("{name}={value}"))
     }
 }
 
-/// The flag that a setting is; none for what a real cluster on loopback cannot be set to.
+/// The etcd flag and value for a setting, or `None` if a real cluster doesn't support it.
 pub(super) fn flag(setting: Setting) -> Option<(&'static str, String)> {
     let milliseconds = |micros: u64| micros.div_ceil(1_000).to_string();
     let is_on = |switch: Switch| switch.is_on().to_string();
@@ -50,7 +50,7 @@ mod tests {
     use super::*;
     use sim::member::Micros;
 
-    /// Proves: the last word counts, in etcd's units.
+    /// Proves: the latest value of a setting wins, and is converted to etcd's units.
     #[test]
     fn settings_become_flags() {
         let mut flags = Flags::default();

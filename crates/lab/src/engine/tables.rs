@@ -1,7 +1,7 @@
-//! Draws a table anew, whose columns have become wider or narrower.
+//! Redraws etcdctl's tables after their cells have changed width.
 
-/// The text, its tables with columns as wide as what stands in them now. A table is what etcdctl
-/// draws with `-w table`: a heading in the middle of its columns, cells at their right.
+/// Resizes the columns of every `-w table` table in the text. Headings are centred and cells are
+/// right-aligned, as in etcdctl.
 pub(super) fn redraw(text: &str) -> String {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let same_kind = |one: &&str, next: &&str| is_table(one) == is_table(next);
@@ -17,7 +17,7 @@ fn is_rule(line: &str) -> bool {
     ["+-", "┌─", "├─", "└─"].iter().any(|start| line.starts_with(start))
 }
 
-/// A rule between rows, with the ends and crossings of the old one.
+/// Draws a horizontal rule in the same style as `old`.
 fn rule(old: &str, widths: &[usize]) -> String {
     let ends = old.trim_end().chars();
     let (left, right) = (ends.clone().next().unwrap_or('+'), ends.last().unwrap_or('+'));
@@ -31,7 +31,7 @@ fn rule(old: &str, widths: &[usize]) -> String {
     format!("{left}{}{right}\n", bars.join(cross))
 }
 
-/// `None` if these lines are no table after all.
+/// Redraws one table. `None` if the lines aren't a valid table.
 fn table(lines: &[&str]) -> Option<String> {
     let rows: Vec<Option<Vec<&str>>> = lines.iter().map(|line| cells(line)).collect();
     let columns = rows.iter().flatten().next()?.len();
@@ -72,7 +72,7 @@ fn cells(line: &str) -> Option<Vec<&str>> {
     Some(inside.split(side).map(str::trim).collect())
 }
 
-/// In the middle, or half a place to the left of it.
+/// Centres a cell. Any odd space goes on the right.
 fn middle(cell: &str, width: usize) -> String {
     let gap = width.saturating_sub(cell.chars().count());
     format!("{}{cell}{}", " ".repeat(gap / 2), " ".repeat(gap - gap / 2))
@@ -82,7 +82,8 @@ fn middle(cell: &str, width: usize) -> String {
 mod tests {
     use super::*;
 
-    /// Proves: a table of etcdctl 3.5.1 whose endpoint became shorter is drawn as it would have been.
+    /// Proves: after an endpoint is shortened, the table looks as etcdctl 3.5.1 would have drawn
+    /// it.
     #[test]
     fn columns_become_narrower() {
         let wide = "\
@@ -101,7 +102,7 @@ before\n\
 +----------+--------+------------+-------+\n";
         assert_eq!(redraw(wide), narrow);
         assert_eq!(redraw(narrow), narrow);
-        // As 3.7 draws it.
+        // etcdctl 3.7 uses box-drawing characters.
         let boxed = |table: &str| {
             let lines: Vec<&str> = table.lines().collect();
             let ends = ["", "┌┬┐", "", "├┼┤", "", "└┴┘"];
@@ -117,7 +118,7 @@ before\n\
         assert_eq!(redraw(&boxed(wide)), boxed(narrow));
     }
 
-    /// Proves: what is no table stays to the letter.
+    /// Proves: text that isn't a table is unchanged.
     #[test]
     fn other_text_stays() {
         for text in ["", "a | b\n", "a|b", "| a |\n| b | c |\n", "+-\n", "|\n"] {

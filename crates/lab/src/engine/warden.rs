@@ -1,9 +1,9 @@
-//! Sees to it that no process outlives the run, whatever happens to `lab`.
+//! Ensures that no child process outlives the run, even if `lab` is killed.
 //!
-//! The warden is a second, tiny process of `lab`. It reads on its standard input which processes
-//! there are; when that input ends, since `lab` is done, or was interrupted, or killed with
-//! `kill -9`, it kills those that are left, paused ones too, and removes the run's folder. So `lab`
-//! needs no signal handlers, and nothing hangs on a destructor being run.
+//! The watchdog is a second `lab` process that reads process IDs from its standard input. That
+//! input closes when `lab` exits for any reason, including `kill -9`. The watchdog then kills the
+//! remaining processes and removes the run's folder. So cleanup needs neither signal handlers nor
+//! destructors.
 
 use std::collections::BTreeSet;
 use std::io::{self, BufRead, Write as _};
@@ -14,19 +14,19 @@ use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 
-/// The hidden command of `lab` that is the warden.
+/// The hidden subcommand that runs the watchdog.
 pub(super) const COMMAND: &str = "stand-guard";
 
-/// The warden as the run sees it.
+/// Handle to the watchdog process.
 #[derive(Debug)]
 pub(super) struct Warden {
     child: Child,
-    /// What it hears; closed when the run is over.
+    /// Pipe to the watchdog, closed when the run ends.
     tell: Option<ChildStdin>,
 }
 
 impl Warden {
-    /// Starts it; it will remove `folder` in the end.
+    /// Starts the watchdog, which removes `folder` when the run ends.
     pub(super) fn start(folder: &Path) -> io::Result<Warden> {
         let mut child = Command::new(std::env::current_exe()?)
             .arg(COMMAND)
@@ -34,19 +34,19 @@ impl Warden {
             .stdin(Stdio::piped())
             .stdout(Stdio::null())
             .stderr(Stdio::null())
-            // Ctrl-C in a terminal goes to a group of processes: this one has to live on.
+            // Ctrl-C goes to the whole process group, and the watchdog must survive it.
             .process_group(0)
             .spawn()?;
         let tell = child.stdin.take();
         Ok(Warden { child, tell })
     }
 
-    /// A process was started.
+    /// Registers a new process.
     pub(super) fn watch(&mut self, process: u32) -> io::Result<()> {
         self.say('+', process)
     }
 
-    /// A process has ended, and its number may come to mean another one.
+    /// Unregisters a process that has exited, since its ID may be reused.
     pub(super) fn forget(&mut self, process: u32) -> io::Result<()> {
         self.say('-', process)
     }
@@ -66,10 +66,10 @@ impl Drop for Warden {
     }
 }
 
-/// What the warden does: listens until there is nobody to listen to, then clears up.
+/// Runs the watchdog: reads process IDs until standard input closes, then cleans up.
 ///
 /// # Errors
-/// The folder isn't that of a run. Nothing is removed then.
+/// The folder doesn't belong to a run. In that case nothing is removed.
 pub fn stand_guard(folder: &Path) -> io::Result<()> {
     let name = folder.file_name().and_then(|name| name.to_str()?.strip_prefix("raft-lab-"));
     let is_numbered = name.is_some_and(|it| it.bytes().all(|c| c.is_ascii_digit() || c == b'-'));
@@ -79,12 +79,12 @@ pub fn stand_guard(folder: &Path) -> io::Result<()> {
     for process in left_over(io::stdin().lock()) {
         let pid = i32::try_from(process).ok().and_then(Pid::from_raw);
         if let Some(pid) = pid {
-            // It may have ended by itself.
+            // The process may already have exited.
             let _ = kill_process(pid, Signal::KILL);
         }
     }
     for _ in 0..50 {
-        // A process that dies may still write a file while its folder is removed.
+        // Retry, because a dying process may still create files in the folder.
         match std::fs::remove_dir_all(folder) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => {
                 std::thread::sleep(Duration::from_millis(20));
@@ -95,7 +95,7 @@ pub fn stand_guard(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The processes that were announced and not taken back.
+/// The processes that are still registered at the end of the input.
 fn left_over(input: impl BufRead) -> BTreeSet<u32> {
     let mut processes = BTreeSet::new();
     for line in input.lines().map_while(Result::ok) {
@@ -113,7 +113,7 @@ fn left_over(input: impl BufRead) -> BTreeSet<u32> {
 mod tests {
     use super::*;
 
-    /// Proves: who was announced and not taken back is left over, even after half a line.
+    /// Proves: only processes that are still registered remain, even after a truncated line.
     #[test]
     fn knows_who_is_left_over() {
         let left = |input: &str| left_over(input.as_bytes()).into_iter().collect::<Vec<_>>();

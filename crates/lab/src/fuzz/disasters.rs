@@ -1,18 +1,18 @@
-//! What some seeds draw besides: machines that never come back, and operators who replace them;
-//! certificates that clients lack or that have expired; and backups.
+//! Extra scenarios for some seeds: destroyed and replaced machines, missing or expired
+//! certificates, and backups.
 
 use sim::member::raft_core::{NodeId, NodeSet};
 use sim::{Cluster, NODES_MAX};
 
 use super::mix::{Dice, member};
 
-/// Which of all random numbers are this part's own: a new draw here shifts nothing elsewhere.
+/// Selects a separate random stream, so that changes here don't affect other random choices.
 const STREAM: u64 = 0x646f_6f6d;
 
-/// The flags of a client that has a certificate.
+/// An etcdctl command prefix with client certificate flags.
 const SHOWN: &str = "etcdctl --cacert=ca.crt --cert=client.crt --key=client.key ";
 
-/// The file that all backups of a run go to.
+/// File name used for every backup in a run.
 pub(super) const BACKUP: &str = "backup.db";
 
 /// A seed's disasters.
@@ -21,14 +21,14 @@ pub(super) struct Disasters {
     destroys: bool,
     has_certificates: bool,
     saves: bool,
-    /// Size of the cluster at first: operators see to it that it has as many members again.
+    /// Initial cluster size, which replacements restore.
     size: usize,
-    /// Every list of voters that there ever was.
+    /// Every voter set that the cluster has had.
     voters: Vec<NodeSet>,
 }
 
 impl Disasters {
-    /// Those of a seed, if it has any.
+    /// Chooses which disasters a seed has, if any.
     pub(super) fn of(seed: u64, nodes: u8) -> Disasters {
         let mut dice = Dice::new(seed ^ STREAM);
         Disasters {
@@ -41,7 +41,7 @@ impl Disasters {
         }
     }
 
-    /// Takes note of who votes.
+    /// Records the current voter set.
     pub(super) fn observe(&mut self, cluster: &Cluster) {
         let voters = cluster.configuration().voters;
         if !self.voters.contains(&voters) {
@@ -49,8 +49,8 @@ impl Disasters {
         }
     }
 
-    /// A line instead of a fault, now and then. `removed` are those that were to be removed, be it
-    /// done or not.
+    /// Occasionally returns a disaster to use in place of an ordinary fault. `removed` lists the
+    /// nodes whose removal was requested, whether or not it succeeded.
     pub(super) fn fault(
         &mut self,
         target: NodeId,
@@ -72,7 +72,7 @@ impl Disasters {
         })
     }
 
-    /// What operators do next about a machine that was destroyed.
+    /// The next step in replacing a destroyed machine.
     fn replaces(&mut self, removed: &mut Vec<NodeId>, cluster: &Cluster) -> Option<String> {
         if !has_lost_machines(cluster) {
             return None;
@@ -91,8 +91,8 @@ impl Disasters {
         lacks_one.then(|| member(&format!("add {next} --peer-urls=http://{next}:2380")))
     }
 
-    /// Whether a majority of every list of voters that there ever was remains without this node: a
-    /// server that starts again may go by an old one until it hears of the newest.
+    /// Whether every past voter set keeps a majority without this node. A restarted server may use
+    /// an old set until it learns the latest one.
     pub(super) fn survive_without(
         &self,
         node: NodeId,
@@ -106,13 +106,13 @@ impl Disasters {
         self.voters.iter().all(|list| 2 * list.iter().filter(remains).count() > list.len())
     }
 
-    /// A backup instead of a call, now and then.
+    /// Occasionally returns a backup command to use in place of an ordinary call.
     pub(super) fn call(&mut self, node: NodeId) -> Option<String> {
         let saves = self.saves && self.dice.one_in(40);
         saves.then(|| format!("client s etcdctl --endpoints={node} snapshot save {BACKUP}"))
     }
 
-    /// Gives most clients a certificate, if there are any.
+    /// Adds certificate flags to most etcdctl lines, if this seed uses certificates.
     pub(super) fn equip(&mut self, line: String) -> String {
         if self.has_certificates && line.contains("etcdctl ") && !self.dice.one_in(4) {
             return line.replacen("etcdctl ", SHOWN, 1);

@@ -1,4 +1,4 @@
-//! What a seed draws: a cluster, a mix of faults and clients, and then line after line of it.
+//! Generates a random cluster, faults and client calls from a seed, as script lines.
 
 use rand::rngs::ChaCha8Rng;
 use rand::{Rng as _, SeedableRng as _};
@@ -9,11 +9,11 @@ use sim::{Cluster, Condition, NODES_MAX};
 use super::disasters::{Disasters, has_lost_machines};
 use super::wide::Wide;
 
-/// A kind of line that a seed may or may not draw.
+/// A kind of fault. Each seed uses a subset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Crash,
-    /// A crash of a node that has writes under way.
+    /// A crash of a node that has unsynced writes.
     CrashUnsynced,
     Tear,
     Pause,
@@ -23,9 +23,9 @@ enum Kind {
     CutBoth,
     Isolate,
     Split,
-    /// All links from one group to the other are cut, none back.
+    /// Cuts all links from one group to another, in one direction only.
     Asymmetric,
-    /// Two groups that meet in one node only.
+    /// Two groups connected through a single node.
     Bridge,
     ManyWays,
     Clog,
@@ -68,14 +68,14 @@ impl Kind {
     ];
 }
 
-/// A seed's own mix, and where it is in it.
+/// One seed's mix of faults and calls, and the generator's state.
 pub(super) struct Mix {
     dice: Dice,
     pub(super) nodes: u8,
     /// Lines that set up the cluster.
     pub(super) opening: Vec<String>,
     faults: Vec<(Kind, u32)>,
-    /// Of so many fault lines one is a repair.
+    /// On average, one in this many fault lines is a repair.
     repair_one_in: u32,
     fault_gap_micros: u32,
     call_gap_micros: u32,
@@ -84,20 +84,20 @@ pub(super) struct Mix {
     puts: u64,
     wide: Option<Wide>,
     disasters: Disasters,
-    /// Who belongs to the cluster.
+    /// Current members of the cluster.
     members: Vec<NodeId>,
-    /// Whoever was to be removed, be it done or not.
+    /// Nodes whose removal was requested, whether or not it succeeded.
     removed: Vec<NodeId>,
 }
 
 impl Mix {
-    /// Draws a mix. `disabled` rules are off, all else is the seed's.
+    /// Generates a mix from the seed, with the `disabled` rules switched off.
     pub(super) fn new(seed: u64, nodes: Option<u8>, disabled: &[Rule]) -> Mix {
         let mut dice = Dice::new(seed);
         let drawn = dice.pick(&[3, 3, 3, 3, 3, 5, 5, 5, 5, 7, 7, 4, 6, 2, 1, 3, 5]);
         let nodes = nodes.unwrap_or(drawn);
         let opening = opening(seed, nodes, disabled, &mut dice);
-        // Some kinds take turns, so that few seeds meet all of them; the others are left to chance.
+        // Some kinds rotate with the seed, so that a few seeds cover them all. The rest are random.
         let turn = (seed % Kind::ALL.len() as u64) as usize;
         let mut faults = Vec::new();
         for (place, kind) in Kind::ALL.into_iter().enumerate() {
@@ -126,7 +126,7 @@ impl Mix {
         }
     }
 
-    /// The lines for this moment, at least one. It must be [`Mix::next_at`] or later.
+    /// Generates one or more lines to run now. Call it at or after [`Mix::next_at`].
     pub(super) fn next(&mut self, cluster: &Cluster) -> Vec<String> {
         let now = cluster.now().0;
         self.nodes = self.nodes.max(cluster.node_count());
@@ -158,7 +158,7 @@ impl Mix {
         self.disasters.fault(target, &mut self.removed, cluster)
     }
 
-    /// When [`Mix::next`] has something to say.
+    /// Time at which the next line is due, in microseconds.
     pub(super) fn next_at(&self) -> u64 {
         self.next_fault.min(self.next_call)
     }
@@ -167,7 +167,7 @@ impl Mix {
         self.members[self.dice.below(self.members.len() as u32) as usize]
     }
 
-    /// A node that is worth a fault: often the leader.
+    /// Picks a node for a fault, favouring the leader.
     fn target(&mut self, cluster: &Cluster) -> NodeId {
         let leader = cluster.leader().filter(|_| self.dice.one_in(3));
         leader.unwrap_or_else(|| self.node())
@@ -186,7 +186,7 @@ impl Mix {
         nodes
     }
 
-    /// A fault or a repair. Empty if what was drawn makes no sense now.
+    /// Generates a fault or a repair. Empty if the chosen fault doesn't apply now.
     fn fault(&mut self, cluster: &Cluster) -> Vec<String> {
         if self.faults.is_empty() || self.dice.one_in(self.repair_one_in) {
             return self.repair(cluster);
@@ -202,7 +202,7 @@ impl Mix {
         Vec::new()
     }
 
-    /// Ends something that is the matter.
+    /// Generates a repair for a current fault.
     fn repair(&mut self, cluster: &Cluster) -> Vec<String> {
         let in_condition = |condition| {
             let mut nodes = cluster.nodes().filter(|node| node.condition() == condition);
@@ -274,7 +274,7 @@ impl Mix {
         Some(vec![line])
     }
 
-    /// Something that is done to the list of members, of all that makes sense now.
+    /// Picks one of the membership changes that are possible now.
     fn change_of_members(&mut self, cluster: &Cluster) -> Option<String> {
         let config = cluster.configuration();
         let mut lines = Vec::new();
@@ -287,8 +287,8 @@ impl Mix {
         lines.extend(unstarted.map(|node| format!("start {}", node.id())));
         let learner = config.learners.first();
         lines.extend(learner.map(|node| member(&format!("promote ${node}"))));
-        // Two voters at least must be left. If one of two removes the other and dies before that
-        // hears of it, nobody decides anything any more: etcd's raft warns of it too.
+        // Keep at least two voters. If one of two removes the other and dies before the other
+        // learns of it, the cluster is stuck. etcd's raft documents the same risk.
         let node = self.target(cluster);
         let asked = self.removed.iter().filter(|node| config.voters.contains(**node));
         let sure = config.voters.len() - asked.count();
@@ -310,7 +310,7 @@ impl Mix {
         Some(line)
     }
 
-    /// What is done to one link, or both of two nodes.
+    /// Generates a fault on the link between two nodes, in one or both directions.
     fn link(&mut self, kind: Kind) -> Option<String> {
         let (from, to) = self.two_nodes()?;
         let ways = if self.dice.one_in(2) { "-> " } else { "" };
@@ -339,13 +339,13 @@ impl Mix {
         Some(line)
     }
 
-    /// A node whose process is there.
+    /// Picks a node, unless it has crashed.
     fn up(&mut self, cluster: &Cluster) -> Option<NodeId> {
         let node = self.target(cluster);
         (!cluster.node(node).is_crashed()).then_some(node)
     }
 
-    /// The node with the most writes under way; any other that is up if there is none.
+    /// Picks the node with the most unsynced writes, or any live node if there are none.
     fn busy(&mut self, cluster: &Cluster) -> Option<NodeId> {
         let under_way = |node: &sim::Node| node.disk().writes_under_way();
         let up = cluster.nodes().filter(|node| !node.is_crashed() && under_way(node) > 0);
@@ -353,7 +353,7 @@ impl Mix {
         busiest.or_else(|| self.up(cluster))
     }
 
-    /// All nodes in so many groups, none of them empty.
+    /// Splits the members into this many non-empty groups.
     fn partition(&mut self, groups: usize) -> Option<String> {
         let nodes = self.shuffled();
         if nodes.len() < groups {
@@ -394,10 +394,10 @@ impl Mix {
         Some(lines)
     }
 
-    /// Something about one message in flight, by its kind and link, so that the line means the like
-    /// in a shorter script too.
+    /// Generates a fault for one in-flight message. The line names the message by kind and link, so
+    /// it still works after shrinking.
     fn one_message(&mut self, kind: Kind, cluster: &Cluster) -> Option<String> {
-        // Heartbeats are so many that they would get all of it.
+        // Usually skip heartbeats, which would otherwise get nearly all the faults.
         let rare = |kind: MessageKind| {
             !matches!(kind, MessageKind::Heartbeat | MessageKind::HeartbeatReply)
         };
@@ -426,7 +426,7 @@ impl Mix {
         })
     }
 
-    /// A call of one of four clients, on one of a few keys, through some of the nodes.
+    /// Generates a call with a random client, key and endpoints.
     fn call(&mut self) -> String {
         let client = self.dice.pick(&["a", "b", "c", "d"]);
         let key = self.dice.pick(&["x", "x", "y", "z"]);
@@ -443,7 +443,7 @@ impl Mix {
         let what = match self.dice.below(20) {
             0..=7 => {
                 self.puts += 1;
-                // Values are never written twice, so that who read one knows which write it was.
+                // Values are unique, so each read identifies the write that it saw.
                 format!("put {key} {}", self.puts)
             }
             8 => {
@@ -460,19 +460,18 @@ impl Mix {
     }
 }
 
-/// A change of the list of members. It may wait for as long as its client does, so that it has a
-/// client of its own.
+/// Builds a membership command. It uses a separate client, because it may block until it times out.
 pub(super) fn member(what: &str) -> String {
     format!("client m etcdctl --command-timeout=2s member {what}")
 }
 
-/// The lines that make a seed's cluster.
+/// Generates the lines that set up a seed's cluster.
 fn opening(seed: u64, nodes: u8, disabled: &[Rule], dice: &mut Dice) -> Vec<String> {
     let mut lines = Vec::new();
     let (heartbeat, election) =
         dice.pick(&[(100, 1_000), (100, 1_000), (50, 500), (100, 700), (20, 300), (30, 300)]);
     if (heartbeat, election) != (100, 1_000) {
-        // The election timeout must never be below two heartbeats, on the way there either.
+        // Set the heartbeat first: the election timeout must never be below two heartbeats.
         lines.push(format!("set heartbeat {heartbeat}ms"));
         lines.push(format!("set election-timeout {election}ms"));
     }
@@ -510,7 +509,7 @@ fn opening(seed: u64, nodes: u8, disabled: &[Rule], dice: &mut Dice) -> Vec<Stri
     lines
 }
 
-/// The fuzzer's own randomness, apart from that of the cluster.
+/// The fuzzer's random generator, separate from the cluster's.
 pub(super) struct Dice(ChaCha8Rng);
 
 impl Dice {
@@ -518,7 +517,7 @@ impl Dice {
         Dice(ChaCha8Rng::seed_from_u64(seed))
     }
 
-    /// A number below `bound`; with bounds this small, the bias is of no account.
+    /// A random number below `bound`. The bias is negligible for small bounds.
     pub(super) fn below(&mut self, bound: u32) -> u32 {
         ((u64::from(self.0.next_u32()) * u64::from(bound)) >> 32) as u32
     }

@@ -1,11 +1,10 @@
-//! `lab fuzz`: looks for a run that breaks something.
+//! `lab fuzz`: searches for runs that violate safety, liveness or linearizability.
 //!
-//! Every seed draws its own cluster and its own mix of faults and clients (`mix`), and issues them
-//! as lines of the script language, each at its time; so a failure *is* a script (`recording`).
-//! After so many events all faults end, and the cluster must get well (`run`). The safety checkers
-//! watch every event, and `linear` judges what clients were told. A script that fails is cut down
-//! to the lines that it takes (`shrink`) and can be replayed by `lab run`. What really happened is
-//! counted from the events (`tally`): a fault that never struck proves nothing.
+//! Each seed generates a cluster, faults and client calls (`mix`) as timed script lines, so every
+//! failure is a script (`recording`). After a fixed number of events all faults end, and the
+//! cluster must recover (`run`). The safety checkers see every event, and `histories` checks the
+//! client responses. A failing script is minimised (`shrink`), and `lab run` can replay it. `tally`
+//! counts the faults that took effect, since a fault that never did proves nothing.
 
 mod disasters;
 mod mix;
@@ -33,50 +32,50 @@ use self::recording::Verdict;
 use self::run::{Ran, run};
 use histories::keys::Searched;
 
-/// What to try, and how long.
+/// Options of `lab fuzz`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FuzzOptions {
     /// The first seed.
     pub first: u64,
     /// The last seed.
     pub last: u64,
-    /// Events of the safety phase of each.
+    /// Number of events in each seed's safety phase.
     pub steps: u64,
-    /// Size of all clusters; none is each seed's own.
+    /// Cluster size. If `None`, each seed picks its own.
     pub nodes: Option<u8>,
-    /// Rules of Raft to leave out, to see that it is noticed.
+    /// Raft rules to disable, to check that the fuzzer notices.
     pub disabled: Vec<Rule>,
-    /// How many seeds run at a time.
+    /// Number of seeds to run in parallel.
     pub jobs: u32,
-    /// How many scripts may be tried to shrink one.
+    /// Maximum number of attempts when shrinking a script.
     pub shrink_tries: u32,
-    /// From this moment on no seed is begun, but for the first.
+    /// Deadline for starting new seeds. The first seed always runs.
     pub until: Option<Instant>,
 }
 
-/// What a campaign came to.
+/// Results of running a range of seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Campaign {
-    /// Seeds that were run.
+    /// Number of seeds run.
     pub runs: u64,
-    /// Events in all of them.
+    /// Total number of events.
     pub events: u64,
-    /// The trace hashes of all runs, added up: the same on every machine.
+    /// Sum of the trace hashes of all runs. It is the same on every machine.
     pub fingerprint: u64,
-    /// Calls of clients in all of them.
+    /// Total number of client calls.
     pub calls: u64,
-    /// Keys whose history was searched for an order.
+    /// Results of the per-key linearizability search.
     pub searched: Searched,
-    /// The largest cluster.
+    /// Size of the largest cluster.
     pub nodes_max: u8,
-    /// How often each fault struck.
+    /// How often each fault took effect.
     pub tally: Tally,
-    /// The first seed that broke something.
+    /// The lowest seed that failed, if any.
     pub failure: Option<Failure>,
 }
 
 impl Campaign {
-    /// Faults that never struck.
+    /// Faults that never took effect.
     pub fn never(&self) -> Vec<Strike> {
         self.tally.never(self.nodes_max)
     }
@@ -93,25 +92,25 @@ impl Campaign {
     }
 }
 
-/// A seed that broke something.
+/// A failing seed and the script that reproduces it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
     /// The seed.
     pub seed: u64,
-    /// What it broke.
+    /// The property that was violated.
     pub broken: Broken,
-    /// How, in the checker's words.
+    /// The checker's explanation.
     pub explanation: String,
-    /// A script that breaks it in `lab run`.
+    /// A script that reproduces the failure in `lab run`.
     pub script: String,
-    /// Lines with a time in the script, and in the one that was drawn.
+    /// Number of timed lines after and before shrinking.
     pub lines: (u64, u64),
 }
 
-/// Runs seeds until one breaks something, or all of them. `progress` is told each seed that held.
+/// Runs the seeds in order until one fails. Calls `progress` for each seed that passes.
 pub fn campaign(options: &FuzzOptions, progress: &(dyn Fn(u64) + Sync)) -> Campaign {
     let next = AtomicU64::new(options.first);
-    // Seeds above one that failed are of no interest any more.
+    // After a failure, higher seeds are skipped.
     let last = AtomicU64::new(options.last);
     let runs: Mutex<(Campaign, Option<(u64, Ran)>)> = Mutex::default();
     std::thread::scope(|scope| {
@@ -145,7 +144,7 @@ pub fn campaign(options: &FuzzOptions, progress: &(dyn Fn(u64) + Sync)) -> Campa
     campaign
 }
 
-/// What a seed draws, as a script: so many events of faults and calls, then the liveness phase.
+/// Generates a seed's script: `steps` events of faults and calls, then the liveness phase.
 pub fn script(seed: u64, steps: u64) -> String {
     let (first, last, nodes, disabled) = (seed, seed, None, Vec::new());
     let (jobs, shrink_tries, until) = (1, 0, None);
@@ -153,8 +152,8 @@ pub fn script(seed: u64, steps: u64) -> String {
     run(seed, &options).recording.text()
 }
 
-/// Prints what each seed draws, whether it breaks something or not; returns the exit status of
-/// `lab fuzz --print`. Whoever wants to judge these runs has all of them in the script's own words.
+/// Prints each seed's script, whether it passes or fails, so that other tools can check the runs.
+/// Returns the exit status of `lab fuzz --print`.
 ///
 /// # Errors
 /// If `out` cannot be written to.
@@ -165,7 +164,7 @@ pub fn print_scripts(options: &FuzzOptions, out: &mut dyn Write) -> io::Result<u
     Ok(EXIT_OK)
 }
 
-/// The failure of a seed, with a script as short as can be had.
+/// Shrinks a seed's failing script as far as possible.
 fn shrunk(seed: u64, ran: &Ran, verdict: Verdict, options: &FuzzOptions) -> Failure {
     let drawn = ran.recording.lines.len() as u64;
     let (recording, verdict) =
@@ -179,14 +178,14 @@ fn shrunk(seed: u64, ran: &Ran, verdict: Verdict, options: &FuzzOptions) -> Fail
     Failure { seed, broken, explanation, script, lines: (left, drawn) }
 }
 
-/// Exit status of a campaign in which nothing broke and every fault struck.
+/// Exit status if all seeds passed and every fault took effect.
 const EXIT_OK: u8 = 0;
-/// … in which a fault never struck.
+/// Exit status if some fault never took effect.
 const EXIT_IDLE: u8 = 1;
-/// … in which something broke.
+/// Exit status if a seed failed.
 const EXIT_BROKEN: u8 = 3;
 
-/// Runs a campaign and says what came of it; returns the exit status of `lab fuzz`.
+/// Runs a campaign, prints its results, and returns the exit status of `lab fuzz`.
 ///
 /// # Errors
 /// If `out` cannot be written to.

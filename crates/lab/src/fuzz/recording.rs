@@ -1,4 +1,4 @@
-//! What was said to a cluster, as a script, and what `lab run` makes of it.
+//! Records a fuzz run as a script, replays it, and checks the result.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -13,7 +13,7 @@ use lab_core::session::{Opening, Progress, Session};
 use sim::duration_text;
 use sim::member::Micros;
 
-/// A line and its moment.
+/// A script line and the time at which it runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Timed {
     pub(super) at_micros: u64,
@@ -29,16 +29,16 @@ impl Timed {
 /// How a script ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
-    /// With its last line, when all commands have ended.
+    /// The script ends once all its commands have finished.
     Open,
-    /// It waits until a safety property breaks.
+    /// The script waits for a safety violation.
     Violation,
-    /// At this moment all faults end, and then the cluster must be well. If it has learners, which
-    /// refuse clients as in etcd, `voters` are the members that serve them.
+    /// All faults end at `at_micros`, and the cluster must then recover. If it has learners, which
+    /// reject clients, `voters` lists the members to use.
     Liveness { at_micros: u64, election_micros: u64, voters: Option<NodeSet> },
 }
 
-/// A run as a script: what sets it up, lines with their times, and how it ends.
+/// A run as a script: setup, timed lines and ending.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Recording {
     pub(super) opening: Vec<String>,
@@ -46,16 +46,16 @@ pub(super) struct Recording {
     pub(super) ending: Ending,
 }
 
-/// How many election timeouts there may pass from the end of all faults until there is a leader.
+/// Election timeouts allowed for electing a leader after all faults end.
 pub(super) const LEADER_WITHIN: u64 = 10;
-/// How many from then on until writes are served: a candidate of the time of the faults may depose
-/// the first leader.
+/// Further election timeouts to wait before writing, since an old candidate may depose the first
+/// leader.
 pub(super) const SETTLED_WITHIN: u64 = 5;
-/// How many from the last write on until all nodes hold the same.
+/// Election timeouts allowed for all stores to converge after the last write.
 pub(super) const AGREED_WITHIN: u64 = 10;
-/// How long clients wait for a change of the list of members (`mix.rs`), and a little more.
+/// Slightly longer than the timeout of membership commands in `mix.rs`.
 const PATIENCE_MICROS: u64 = 2_500_000;
-/// How much longer than it took a shortened script may wait for a safety property to break.
+/// How long a shrunk script waits for a safety violation after its last line.
 const VIOLATION_WITHIN_MICROS: u64 = 10_000_000;
 
 impl Recording {
@@ -79,8 +79,8 @@ impl Recording {
                 let times = |count: u64| within(count * election_micros);
                 let mut lines: Vec<String> =
                     self.repairs().iter().map(|line| at(at_micros, line)).collect();
-                // The last changes of the list of members find their way or are given up; a cluster
-                // that has got more members may need them for a quorum.
+                // Let pending membership changes finish or time out. Then start added members,
+                // which the cluster may need for a quorum.
                 let starts = self.starts();
                 if !starts.is_empty() {
                     lines.push(format!("advance {}", within(PATIENCE_MICROS)));
@@ -100,7 +100,7 @@ impl Recording {
                     true => String::new(),
                     false => format!(" --endpoints={}", voters.join(",")),
                 };
-                // For members that were removed already these lines are errors, which do no harm.
+                // These lines fail harmlessly for members that were already removed.
                 let remove = |node: &String| format!("etcdctl{asked} member remove ${node}");
                 lines.extend(destroyed.iter().map(remove));
                 lines.extend([
@@ -115,15 +115,14 @@ impl Recording {
         }
     }
 
-    /// Whether a node is there from the start, or a line adds it: shrinking may have removed that.
+    /// Whether a node exists initially or a line adds it. Shrinking may have removed that line.
     fn has(&self, node: NodeId) -> bool {
         let first = self.opening.iter().find_map(|line| line.strip_prefix("nodes ")?.parse().ok());
         let adds = format!(" add {node} ");
         node.0 <= first.unwrap_or(0) || self.lines.iter().any(|timed| timed.line.contains(&adds))
     }
 
-    /// Starts whoever was added and never started. For all others these lines are errors, which do no
-    /// harm.
+    /// A `start` line for each added member. It fails harmlessly if the member has already started.
     fn starts(&self) -> Vec<String> {
         let words = |timed: &Timed| {
             timed
@@ -142,7 +141,7 @@ impl Recording {
         lines.filter_map(|timed| timed.line.strip_prefix("destroy ")).map(str::to_owned).collect()
     }
 
-    /// What ends all faults of these lines.
+    /// Lines that undo all faults in the recording.
     fn repairs(&self) -> Vec<String> {
         let mut repairs = vec!["heal".to_owned(), "restart".to_owned(), "resume".to_owned()];
         let mut more = BTreeSet::new();
@@ -170,7 +169,7 @@ impl Recording {
         repairs
     }
 
-    /// The line that sets a setting again as this run's opening had it.
+    /// The line that resets a setting to its initial value in this run.
     fn setting(&self, name: &str, usual: &str) -> String {
         let prefix = format!("set {name} ");
         let own = self.opening.iter().find(|line| line.starts_with(&prefix));
@@ -182,20 +181,20 @@ fn at(micros: u64, line: &str) -> String {
     format!("@{} {line}", duration_text(Micros(micros)))
 }
 
-/// What was broken.
+/// The property that was violated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Broken {
     /// A safety property of Raft.
     Safety(Property),
-    /// What clients were told does not fit together.
+    /// Client responses contradict each other.
     Linearizability,
-    /// Servers that have applied the same hold different keys.
+    /// Servers at the same applied index have different stores.
     Stores,
-    /// All faults had ended, and yet this did not hold in time.
+    /// This check still failed after all faults had ended.
     Liveness(String),
-    /// Too few voters were left for a quorum, so that nothing can be said about liveness.
+    /// Too few voters were left for a quorum, so liveness can't be checked.
     Quorum,
-    /// A cluster that started from a backup had other keys than the backup.
+    /// A restored cluster's keys differ from those in its backup.
     Restored,
 }
 
@@ -212,12 +211,12 @@ impl fmt::Display for Broken {
     }
 }
 
-/// A broken property and what happened.
+/// A violated property and its explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Verdict {
     pub(super) broken: Broken,
     pub(super) explanation: String,
-    /// What the script has to say besides, to show it.
+    /// Extra script lines needed to reproduce the violation.
     pub(super) more: Vec<String>,
 }
 
@@ -231,9 +230,9 @@ impl Verdict {
     }
 }
 
-/// What is broken about a session that has come to its end, if anything.
+/// Checks a finished session, and returns the first violation.
 pub(super) fn judge(session: &Session) -> Option<Verdict> {
-    // The keys of a backup are in no history, and its cluster was judged before.
+    // Restored keys have no history, and the original cluster was already checked.
     let is_restored = session.terminal().iter().any(|entry| restore::is_start(&entry.source));
     if is_restored {
         return failed_check(session)
@@ -258,7 +257,7 @@ fn failed_check(session: &Session) -> Option<(String, String)> {
     Some((failed.source.clone(), failed.stderr.trim().to_owned()))
 }
 
-/// Whether destroyed machines have left enough voters, whichever server's list of them holds.
+/// Whether every server's voter set still has a majority of machines that weren't destroyed.
 fn has_quorum(cluster: &Cluster) -> bool {
     let is_left = |node: &NodeId| !cluster.node(*node).is_destroyed();
     let suffices = |list: NodeSet| 2 * list.iter().filter(is_left).count() > list.len();
@@ -279,7 +278,7 @@ fn judge_cluster(cluster: &Cluster) -> Option<Verdict> {
     misfit.err().map(|misfit| Verdict::of_history(&misfit)).or_else(|| unequal_stores(cluster))
 }
 
-/// Whether servers that have applied the same differ in what `endpoint hashkv` says of them.
+/// Checks that servers at the same applied index have the same `endpoint hashkv`.
 fn unequal_stores(cluster: &Cluster) -> Option<Verdict> {
     let mut seen: BTreeMap<Index, (NodeId, HashKv)> = BTreeMap::new();
     for node in cluster.nodes() {

@@ -1,8 +1,6 @@
-//! After a run, the newest backup becomes a new cluster, which must have exactly the keys of the
-//! backup's revision.
+//! Restores the latest backup after a run, and checks that the new cluster has exactly its keys.
 //!
-//! What the backup itself had to hold is judged with the clients' history (`histories`): it is a
-//! read of all keys.
+//! `histories` checks the backup's own contents, by treating it as a read of all keys.
 
 use lab_core::session::Session;
 use sim::member::kv_core::{KeyValue, LeaseId, RangeRequest, Store};
@@ -18,20 +16,20 @@ const KEYS: [&str; 4] = ["x", "y", "z", "after"];
 /// The directory from which the new cluster starts.
 const DIRECTORY: &str = "restored";
 
-/// Whether a run has a backup that can be restored. Where a rule of Raft is left out, the new
-/// cluster would suffer from that, too.
+/// Whether the run has a backup to restore. False if a Raft rule is disabled, since that would
+/// affect the restored cluster too.
 pub(super) fn is_possible(cluster: &Cluster) -> bool {
     !cluster.is_modified() && newest(cluster).is_some()
 }
 
-/// What is wrong with the cluster that starts from the newest backup, if there is one.
+/// Restores the latest backup, if there is one, and checks the new cluster.
 pub(super) fn check(session: &Session) -> Option<Verdict> {
     let cluster = session.cluster();
     let store = newest(cluster).filter(|_| is_possible(cluster))?;
     compare(session, store)
 }
 
-/// How the cluster that starts from the newest backup differs from these keys.
+/// Restores the latest backup and compares the new cluster with `store`.
 fn compare(session: &Session, store: &Store) -> Option<Verdict> {
     let lines = lines(store, session.cluster().settings().nodes);
     let mut restored = session.clone();
@@ -65,13 +63,13 @@ fn saved(record: &HistoryRecord) -> Option<&Store> {
     }
 }
 
-/// Lines that restore a backup for so many members, and say what the new cluster must hold.
+/// Lines that restore a backup into a cluster of `nodes` members, and assert its contents.
 fn lines(store: &Store, nodes: u8) -> Vec<String> {
     let members: Vec<String> =
         (1..=nodes).map(|node| format!("n{node}=http://n{node}:2380")).collect();
     let found = store.range(&RangeRequest::all()).map_or_else(|_| Vec::new(), |found| found.kvs);
     let revision = store.revision();
-    // Leases run out here, too, and take their keys along.
+    // Leases can expire in the restored cluster too, which deletes their keys.
     let may_go = |kv: &KeyValue| kv.lease != LeaseId::NONE;
     let is_exactly = if found.iter().any(may_go) { ">=" } else { "=" };
     let mut lines = vec![
@@ -105,8 +103,8 @@ mod tests {
     use super::super::recording::{judge, replay};
     use super::*;
 
-    /// Proves: a restored cluster that has other keys is noticed, and so it is in the script that
-    /// says so; one that has the right ones passes, also if clients have written since.
+    /// Proves: wrong keys in a restored cluster are detected, also on replay. Writes after the
+    /// backup don't cause a false alarm.
     #[test]
     fn other_keys_are_noticed() {
         let script = "nodes 3\nuntil leader\netcdctl put x 1\n\

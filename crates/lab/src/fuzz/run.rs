@@ -1,4 +1,4 @@
-//! One seed: a safety phase full of faults, then a liveness phase without.
+//! Runs one seed: a safety phase with faults, then a liveness phase without them.
 
 use sim::Event;
 
@@ -11,10 +11,10 @@ use histories::keys::Searched;
 use lab_core::session::{Opening, Session, Traced};
 use sim::member::Micros;
 
-/// States that the generic search may try for a key.
+/// Maximum number of states that the linearizability search tries per key.
 const SEARCH_BUDGET: u64 = 5_000;
 
-/// What became of a seed.
+/// Results of one seed.
 pub(super) struct Ran {
     pub(super) tally: Tally,
     pub(super) events: u64,
@@ -56,7 +56,7 @@ impl Driver {
         Driver { session, mix, watch, recording }
     }
 
-    /// Faults and calls, for so many events.
+    /// Issues faults and calls for `steps` events.
     fn safety(&mut self, steps: u64) {
         while self.session.seq() < steps {
             let at = self.mix.next_at();
@@ -78,7 +78,7 @@ impl Driver {
         }
     }
 
-    /// No faults any more: the cluster must get well, within a fixed number of election timeouts.
+    /// Ends all faults. The cluster must recover within a fixed number of election timeouts.
     fn liveness(&mut self) {
         if self.is_over() {
             self.recording.ending = Ending::Violation;
@@ -93,7 +93,7 @@ impl Driver {
         self.watch.before_line(self.session.cluster());
         self.session.apply(&ending).expect("the fuzzer writes lines of the language");
         finish(&mut self.session);
-        // If a safety property breaks now, it takes these lines too to break it again.
+        // Keep this ending even after a safety violation, which may need these lines to reproduce.
         self.take_events();
     }
 

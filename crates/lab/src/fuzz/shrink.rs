@@ -1,17 +1,17 @@
-//! From a long script that fails to a short one that fails in the same way (delta debugging:
-//! Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002).
+//! Shrinks a failing script to a short one that fails in the same way. Uses delta debugging (Zeller
+//! and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002).
 
 use super::recording::{Broken, Ending, Recording, Timed, Verdict, judge, replay};
 
 /// A shrunk script.
 pub(super) struct Shrunk {
     pub(super) recording: Recording,
-    /// What it breaks.
+    /// The violation that the script causes.
     pub(super) verdict: Verdict,
 }
 
-/// Shrinks a recording that breaks `broken`, with at most so many tries. None if it does not break
-/// that when it is replayed.
+/// Shrinks a recording that violates `broken`, in at most `tries` attempts. Returns `None` if
+/// replaying the recording doesn't reproduce the violation.
 pub(super) fn shrink(recording: &Recording, broken: &Broken, tries: u32) -> Option<Shrunk> {
     let mut shrinker = Shrinker { broken, tries, tried: 0, verdict: None };
     let mut best = recording.clone();
@@ -28,7 +28,7 @@ pub(super) fn shrink(recording: &Recording, broken: &Broken, tries: u32) -> Opti
         }
     }
     shrinker.times(&mut best);
-    // The explanation of the script that is left, not of the last one that was tried.
+    // Run the final script once more to get its own explanation.
     shrinker.tries += 1;
     shrinker.fails(&best);
     Some(Shrunk { recording: best, verdict: shrinker.verdict? })
@@ -38,7 +38,7 @@ struct Shrinker<'a> {
     broken: &'a Broken,
     tries: u32,
     tried: u32,
-    /// Of the last script that failed.
+    /// Verdict of the latest failing script.
     verdict: Option<Verdict>,
 }
 
@@ -70,7 +70,7 @@ impl Shrinker<'_> {
         fails
     }
 
-    /// What broke before the end needs no liveness phase.
+    /// Drops the liveness phase if the violation doesn't need it.
     fn without_ending(&mut self, best: &mut Recording) {
         let ending = match self.broken {
             Broken::Safety(_) => Ending::Violation,
@@ -80,7 +80,7 @@ impl Shrinker<'_> {
         self.accept(best, Recording { ending, ..best.clone() });
     }
 
-    /// Leaves out lines: first halves, then quarters, down to single ones; the newest first.
+    /// Removes chunks of lines, last chunk first, halving the chunk size down to single lines.
     fn lines(&mut self, best: &mut Recording) {
         let mut size = best.lines.len().div_ceil(2);
         while size > 0 && !self.is_spent() {
@@ -93,14 +93,14 @@ impl Shrinker<'_> {
                 left_out |= self.accept(best, candidate);
                 end = start;
             }
-            // What could not go before may go now.
+            // Repeat with single lines, since one removal may allow another.
             if size > 1 || !left_out {
                 size /= 2;
             }
         }
     }
 
-    /// Leaves out settings, one at a time. Size and seed stay.
+    /// Removes settings one at a time, except for the cluster size and the seed.
     fn opening(&mut self, best: &mut Recording) {
         let mut place = 0;
         while let Some(line) = best.opening.get(place) {
@@ -113,7 +113,7 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Round times, and an end soon after the last line, are easier to read.
+    /// Rounds the times and moves the ending closer to the last line, for readability.
     fn times(&mut self, best: &mut Recording) {
         for unit in [1_000_000, 100_000, 10_000, 1_000] {
             let round = |at: u64| at.div_ceil(unit) * unit;

@@ -1,4 +1,4 @@
-//! How often each fault really struck: counted from what happened, not from what was asked for.
+//! Counts how often each fault took effect, based on events rather than on the commands issued.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -12,22 +12,22 @@ use sim::{
 
 macro_rules! strikes {
     ($($name:ident: $label:literal, $counted:literal;)*) => {
-        /// Something that a run must have met.
+        /// A fault or an operation that a campaign must cover.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Strike {
             $(#[doc = $counted] $name,)*
         }
 
         impl Strike {
-            /// All of them, in the order of the table.
+            /// All variants, in table order.
             pub const ALL: &[Strike] = &[$(Strike::$name,)*];
 
-            /// Its name in the table.
+            /// Row label in the table.
             pub fn label(self) -> &'static str {
                 match self { $(Strike::$name => $label,)* }
             }
 
-            /// What is counted.
+            /// Description of what the row counts.
             pub fn counted(self) -> &'static str {
                 match self { $(Strike::$name => $counted,)* }
             }
@@ -91,7 +91,7 @@ strikes! {
 }
 
 impl Strike {
-    /// Whether a cluster of so many nodes can meet it at all.
+    /// Whether this can occur in a cluster of `nodes` nodes.
     fn is_possible(self, nodes: u8) -> bool {
         match self {
             Strike::Loss
@@ -150,17 +150,17 @@ impl Strike {
     }
 }
 
-/// How often what struck.
+/// Number of occurrences of each fault and operation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally(BTreeMap<Strike, u64>);
 
 impl Tally {
-    /// How often this struck.
+    /// Number of times that `strike` occurred.
     pub fn of(&self, strike: Strike) -> u64 {
         self.0.get(&strike).copied().unwrap_or(0)
     }
 
-    /// What never struck, though clusters of so many nodes can meet it.
+    /// Faults and operations that never occurred, although they are possible with `nodes` nodes.
     pub fn never(&self, nodes: u8) -> Vec<Strike> {
         let possible = Strike::ALL.iter().filter(|strike| strike.is_possible(nodes));
         possible.filter(|strike| self.of(**strike) == 0).copied().collect()
@@ -174,7 +174,7 @@ impl Tally {
         other.0.iter().for_each(|(strike, times)| self.add(*strike, *times));
     }
 
-    /// What clients met.
+    /// Counts client calls by kind and outcome.
     pub(super) fn count_calls(&mut self, cluster: &Cluster) {
         let mut requests = BTreeMap::new();
         let mut watching = BTreeSet::new();
@@ -230,7 +230,7 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Follows a run, event by event.
+/// Updates a tally from the events of a run.
 pub(super) struct Watch {
     pub(super) tally: Tally,
     heartbeat_micros: u64,
@@ -239,20 +239,20 @@ pub(super) struct Watch {
     /// The newest message that has arrived on each link.
     newest: BTreeMap<(NodeId, NodeId), MessageId>,
     skewed: BTreeSet<NodeId>,
-    /// Nodes with a disk that needs longer than a heartbeat.
+    /// Nodes whose disk sync takes longer than a heartbeat.
     slow: BTreeSet<NodeId>,
     cut: Option<Strike>,
-    /// The newest configuration, and what its teller had applied.
+    /// The latest configuration, and the applied index of the node that reported it.
     config: (Index, ConfigMark),
     held: BTreeSet<MessageId>,
-    /// Calls to servers that ask for certificates, and whether theirs was good.
+    /// Calls to servers that require certificates, and whether each had a valid one.
     certified: BTreeMap<CallId, bool>,
-    /// Destroyed machines, and those of them that have a successor.
+    /// Number of machines destroyed so far. `replaced` counts those with a replacement.
     destroyed: u64,
     replaced: u64,
 }
 
-/// A message on its way.
+/// A message in flight.
 struct Flying {
     from: NodeId,
     to: NodeId,
@@ -281,7 +281,7 @@ impl Watch {
         }
     }
 
-    /// Something happened.
+    /// Counts the effects of one event.
     pub(super) fn observe(&mut self, event: &Event) {
         for sent in &event.sent {
             let from = event.node.unwrap_or(NodeId(0));
@@ -309,10 +309,10 @@ impl Watch {
         let receiver = self.nodes.get(usize::from(flying.to.0) - 1);
         let is_up = receiver.is_some_and(|node| node.role.is_some());
         match event.kind {
-            // It arrived where nobody listens, or died by chance.
+            // The message was lost at random, unless its receiver is down.
             EventKind::Lose if is_up => self.tally.add(Strike::Loss, 1),
             EventKind::Lose => {}
-            // Whatever is lost otherwise, a cut has taken; or a hand, see `told`.
+            // Other losses come from a cut link or from a `drop` command (see `after_line`).
             _ => {
                 if let Some(strike) = self.cut {
                     self.tally.add(strike, 1);
@@ -341,7 +341,7 @@ impl Watch {
         }
     }
 
-    /// The cluster's configuration changed for the first time in this way.
+    /// Counts a configuration change the first time that any node applies it.
     fn configured(&mut self, config: &ConfigMark, node: NodeId, state: &NodeState) {
         if state.role == Some(RoleKind::Leader) && !config.voters.contains(&node) {
             self.tally.add(Strike::LeaderRemoved, 1);
@@ -365,13 +365,13 @@ impl Watch {
         self.config = (state.applied, config.clone());
     }
 
-    /// What happened to a process.
+    /// Counts the events that affect a node's process.
     fn process(&mut self, event: &Event) {
         let (Some(node), Some(state)) = (event.node, &event.state) else { return };
         let before = match self.nodes.get(usize::from(node.0) - 1) {
             Some(before) => *before,
             None => {
-                // Nodes come one by one, but the first of several may never be started.
+                // Nodes are added in order, but an earlier one may never have started.
                 self.nodes.resize(usize::from(node.0), NodeState { role: None, ..*state });
                 self.tally.add(Strike::Joined, 1);
                 *state
@@ -410,7 +410,7 @@ impl Watch {
         }
     }
 
-    /// A line is about to be issued: what waits behind clogged links is looked at before it goes on.
+    /// Counts messages held by clogged links, before the next line can release them.
     pub(super) fn before_line(&mut self, cluster: &Cluster) {
         for flight in cluster.flights() {
             let clogged = cluster.link(flight.from, flight.to).clogged;
@@ -420,7 +420,7 @@ impl Watch {
         }
     }
 
-    /// A line was issued, and brought these events about.
+    /// Counts the effects of a line that caused these events.
     pub(super) fn after_line(&mut self, line: &str, events: &[&Event], cluster: &Cluster) {
         let by_hand = |events: &[&Event]| events.iter().any(|e| e.kind == EventKind::Command);
         match line.split(' ').next() {
@@ -452,7 +452,7 @@ impl Watch {
         }
     }
 
-    /// Counts what came of calls to servers that ask for certificates.
+    /// Counts accepted and rejected calls to servers that require certificates.
     pub(super) fn count_certificates(&mut self, cluster: &Cluster) {
         for (call, is_good) in &self.certified {
             match cluster.outcome(*call) {
@@ -481,7 +481,7 @@ impl Watch {
     }
 }
 
-/// What sort of partition the cuts make.
+/// Classifies the partition that the cut links form.
 fn cut(cluster: &Cluster) -> Option<Strike> {
     let is_cut = |from: NodeId, to: NodeId| cluster.link(from, to).cut;
     let cuts: Vec<_> = cluster.links().filter(|link| link.cut).collect();

@@ -1,4 +1,4 @@
-//! The fuzzer finds what is broken on purpose, and nothing where nothing is.
+//! Tests that the fuzzer finds deliberate bugs, and raises no false alarms.
 
 use sim::Property;
 
@@ -29,8 +29,8 @@ fn seeds_hold_in_a_long_run() {
     check_seeds(500);
 }
 
-/// Checks Raft's safety under every kind of fault, its liveness after
-/// them, and linearizability of what clients were told; and that every fault really struck.
+/// Checks safety under every kind of fault, liveness afterwards, and linearizability. Also checks
+/// that every fault took effect.
 fn check_seeds(seeds: u64) {
     let campaign = campaign(&options((1, seeds), 20_000), &|_| {});
     if let Some(failure) = &campaign.failure {
@@ -42,7 +42,7 @@ fn check_seeds(seeds: u64) {
     assert!(undecided < decided, "{undecided} searches given up, {decided} decided");
 }
 
-/// Proves: when the time is over no further seed is begun, but one always is.
+/// Proves: no seed starts after the deadline, except the first.
 #[test]
 fn time_ends_a_campaign() {
     let over = Some(std::time::Instant::now());
@@ -50,8 +50,7 @@ fn time_ends_a_campaign() {
     assert_eq!(campaign.runs, 1);
 }
 
-/// Proves: what was issued live, line by line, and the script that it is written down as have the
-/// same events.
+/// Proves: a live run and the replay of its script have the same events.
 #[test]
 fn a_run_is_its_script() {
     for seed in 1..=20 {
@@ -63,9 +62,8 @@ fn a_run_is_its_script() {
     }
 }
 
-/// Proves: where machines are destroyed, the run ends well if they were replaceable; and if a
-/// script destroys the quorum, that is what the judge says, and not that the cluster makes no
-/// progress.
+/// Proves: a run survives a destroyed minority, and a destroyed quorum isn't reported as a liveness
+/// failure.
 #[test]
 fn a_destroyed_quorum_is_no_failure_of_the_cluster() {
     let script = |more: &str| {
@@ -80,14 +78,14 @@ fn a_destroyed_quorum_is_no_failure_of_the_cluster() {
     assert!(matches!(judged("crash n2\n"), Some(Broken::Liveness(_))));
 }
 
-/// Proves: a rule that is left out is missed, by a property that fits to it, and a short script is
-/// enough to show it: within 100 seeds, but for a vote that is forgotten in a crash, which does harm
-/// only if another candidate asks in that very term, and for a read of a deposed leader, which takes a
-/// client that asks it while its successor writes.
+/// Proves: disabling a rule violates the matching property, and the failure shrinks to a short
+/// script. Most rules need at most 100 seeds. A forgotten vote needs more, because another
+/// candidate must ask in the same term. So does a stale read, which must reach the old leader while
+/// the new one accepts writes.
 #[test]
 fn rules_are_missed() {
     let safety = Broken::Safety;
-    // With how many seeds, and in how many lines at most.
+    // Rule, expected violation, number of seeds, and maximum script length.
     let expected = [
         (Rule::Majority, safety(Property::DurableOnQuorum), 100, 20),
         (Rule::OneVoteATerm, safety(Property::OneVoteATerm), 100, 20),
@@ -105,7 +103,7 @@ fn rules_are_missed() {
         let replayed = replay(&failure.script);
         let judged = judge(&replayed).map(|verdict| verdict.broken);
         assert_eq!(judged, Some(broken), "{}", failure.script);
-        // The checker of properties comes first, but the history alone convicts the run too.
+        // The safety checker fires first, but the history checker must reject the run too.
         if rule == Rule::ConfirmLeadershipBeforeRead {
             let history = replayed.cluster().history();
             assert!(histories::check(history.iter()).is_err(), "{}", failure.script);

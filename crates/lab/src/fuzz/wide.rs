@@ -1,28 +1,28 @@
-//! What half of the seeds draw besides: transactions, leases, compaction, watchers that come and go,
-//! and looks at servers.
+//! Extra calls for half of the seeds: transactions, leases, compaction, watches and maintenance.
 
 use sim::Cluster;
 use sim::member::raft_core::NodeId;
 
 use super::mix::Dice;
 
-/// Which of all random numbers are this part's own: a new draw here shifts nothing elsewhere.
+/// Selects a separate random stream, so that changes here don't affect other random choices.
 const STREAM: u64 = 0x7769_6465;
 
-/// A seed's clients that ask for more than keys.
+/// Generates client calls other than plain puts, gets and deletes.
 pub(super) struct Wide {
     dice: Dice,
     leases: u32,
 }
 
 impl Wide {
-    /// Those of a seed, if it has any.
+    /// Returns a generator for about half of the seeds.
     pub(super) fn of(seed: u64) -> Option<Wide> {
         let mut dice = Dice::new(seed ^ STREAM);
         dice.one_in(2).then_some(Wide { dice, leases: 0 })
     }
 
-    /// A line, now and then. `puts` counts the values, none of which is written twice.
+    /// Generates a line about half of the time. `puts` is the counter that keeps written values
+    /// unique.
     pub(super) fn line(
         &mut self,
         node: NodeId,
@@ -48,7 +48,7 @@ impl Wide {
                 format!("put {key} {puts} --lease={}", self.lease())
             }
             10 => format!("lease revoke {}", self.lease()),
-            // These wait for their server for as long as that takes, as etcd's do.
+            // As in etcd, these commands have no timeout, so they run in the background.
             11..=12 => return Some(self.waits("keep-alive --once", node)),
             13 => return Some(self.waits("timetolive --keys", node)),
             14 if self.dice.one_in(3) => {
@@ -89,7 +89,7 @@ impl Wide {
             _ => format!(" --rev={old}"),
         };
         let before = self.dice.pick(&["", " --prev-kv"]);
-        // One that may go on elsewhere.
+        // Extra endpoints let the watch switch servers.
         let more = if self.dice.one_in(2) { ",n1,n2,n3" } else { "" };
         format!("client w etcdctl --endpoints={node}{more} watch {keys}{start}{before} &")
     }

@@ -1,4 +1,4 @@
-//! Replays the runs of a file, each under the rules of the teacher's own lesson.
+//! Replays the runs in a submitted file against the teacher's copy of each lesson.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -18,7 +18,7 @@ pub(super) struct Reached {
     pub(super) lines: usize,
     pub(super) micros: u64,
     pub(super) trace_hash: u64,
-    /// What a teacher should know about the run.
+    /// Notes for the teacher about this run.
     pub(super) remarks: Vec<&'static str>,
     kept: Vec<String>,
 }
@@ -30,7 +30,7 @@ pub(super) struct Sheet {
     pub(super) name: String,
     /// Why the file could not be read.
     pub(super) error: Option<String>,
-    /// Each goal that it claims, or why that isn't true.
+    /// For each claimed goal, the run that reached it or the reason that it failed.
     pub(super) marks: BTreeMap<GoalId, Result<Reached, String>>,
 }
 
@@ -44,7 +44,7 @@ impl Sheet {
         self.marks.get(&(lesson.id.clone(), goal.id.clone()))?.as_ref().ok()
     }
 
-    /// Whether a goal counts. One to keep must have held in the runs of all the others.
+    /// Whether a goal is met. A `Keep` goal must have held in the runs of all `Reach` goals.
     pub(super) fn has(&self, lesson: &LessonData, goal: &GoalData) -> bool {
         let mut others = lesson.goals.iter().filter(|goal| goal.kind == GoalKind::Reach).peekable();
         let kept = |other| self.run(lesson, other).is_some_and(|run| run.kept.contains(&goal.id));
@@ -55,7 +55,7 @@ impl Sheet {
     }
 }
 
-/// Marks files.
+/// Grades submitted files.
 pub(super) struct Marker<'a> {
     course: &'a [LessonData],
     only: &'a [String],

@@ -10,15 +10,15 @@ use crate::output::{self, Kind};
 
 /// Maximum number of other files that are named for one identical run.
 const TWINS_MAX: usize = 5;
-/// Maximum length of a text that comes from a file, in characters.
+/// Maximum length of text quoted from a submitted file, in characters.
 const CHARS_MAX: usize = 300;
 
 /// The table's first columns.
 const HEAD: [&str; 7] = ["name", "file", "result", "reached", "goals", "identical to", "remarks"];
-/// Endings of the names of each goal's columns.
+/// Suffixes of each goal's column names.
 const GOAL_COLUMNS: [&str; 3] = ["", " lines", " seconds"];
 
-/// A table with our columns and no others: a teacher's own column may hold marks.
+/// Matches only a table without extra columns, since a teacher may have added grades.
 pub(super) const TABLE: Kind = Kind {
     name: "a table from `lab lessons verify`",
     matches: |file| {
@@ -33,7 +33,7 @@ pub(super) const TABLE: Kind = Kind {
 pub(super) struct Class<'a> {
     lessons: Vec<&'a LessonData>,
     sheets: &'a [Sheet],
-    /// For each run, the positions of the files that have it.
+    /// For each run, the indexes of the files that contain it.
     owners: BTreeMap<(&'a GoalId, u64), Vec<usize>>,
 }
 
@@ -70,7 +70,7 @@ impl<'a> Class<'a> {
             });
             let lines: Vec<usize> = same.map(|(_, run)| run.lines).collect();
             let same = lines.len();
-            // In a class, two people can well type one line at the same event.
+            // Two students can easily type the same single line at the same event.
             let doubt =
                 if matches!(lines[..], [0 | 1]) { "; one line, so it may be chance" } else { "" };
             let all = count(runs(sheet).count(), "run");
@@ -184,12 +184,13 @@ fn count(number: usize, one: &str) -> String {
     format!("{number} {one}{}", if number == 1 { "" } else { "s" })
 }
 
-/// A text from a file, which must not steer the terminal or add lines to the report.
+/// Truncates submitted text and removes control characters, which could affect the terminal or add
+/// lines to the report.
 fn plain(text: &str) -> String {
     text.chars().take(CHARS_MAX).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// A cell that spreadsheets read as text.
+/// Escapes a cell so that spreadsheets don't run it as a formula.
 fn without_formula(cell: String) -> String {
     if cell.trim_start().starts_with(['=', '+', '-', '@']) { format!("'{cell}") } else { cell }
 }

@@ -1,6 +1,6 @@
-//! The lines of `--trace` and `--history` (`docs/trace.md`).
+//! Serialises the lines of `--trace` and `--history` (`docs/trace.md`).
 //!
-//! What was asked is written in `arguments`, what was answered in `answers`.
+//! `arguments` serialises requests, and `answers` serialises responses.
 
 mod answers;
 mod arguments;
@@ -18,7 +18,7 @@ use sim::{HistoryRecord, Settings};
 /// The version of the trace's format.
 const TRACE_VERSION: u32 = 1;
 
-/// A JSON object whose fields keep the order in which they were put in.
+/// A JSON object that keeps its fields in insertion order.
 #[derive(Default)]
 struct Object(Vec<(String, Value)>);
 
@@ -27,7 +27,8 @@ impl Object {
         self.0.push((name.to_owned(), value.into()));
     }
 
-    /// Bytes: as text where they are UTF-8, else in base64 under a name with the suffix `_base64`.
+    /// Adds bytes as text if they are UTF-8. Otherwise uses base64 and appends `_base64` to the
+    /// name.
     fn put_bytes(&mut self, name: &str, bytes: &Bytes) {
         match std::str::from_utf8(bytes.as_slice()) {
             Ok(text) => self.put(name, text),

@@ -1,4 +1,4 @@
-// Reloads the page when its course changes, and shows which claims of the lessons fail (`lab site serve`).
+// Reloads the page when the course changes, and shows failing lesson claims (`lab site serve`).
 
 const ASK_MS = 300;
 const version = /** @type {HTMLElement} */ (document.querySelector("script[data-version]")).dataset.version;
@@ -11,7 +11,7 @@ box.style.cssText =
 
 async function look() {
   const response = await fetch("changes.json").catch(() => undefined);
-  // The server may have ended, or be about to start again.
+  // The server may have stopped or be restarting.
   if (!response?.ok) return;
   /** @type {{ version: string, failed: string[] }} */
   const changes = await response.json();

@@ -1,21 +1,21 @@
-//! Runs the lessons of a course in the background, to tell its author which of their claims fail.
+//! Checks a course's lessons in the background, to show the author which claims fail.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use lessons::Lesson;
 
-/// The text of a lesson, and what is wrong with it, once it has run.
+/// For each lesson ID, the lesson's text and, once checked, its errors.
 type Checked = BTreeMap<String, (String, Option<Vec<String>>)>;
 
-/// What the lessons claim, and whether it holds.
+/// Latest check results of all lessons.
 #[derive(Default)]
 pub(super) struct Claims {
     checked: Arc<Mutex<Checked>>,
 }
 
 impl Claims {
-    /// Runs those of these lessons that have changed since.
+    /// Starts checking the lessons that changed since the previous call.
     pub(super) fn check(&mut self, lessons: &[Lesson]) {
         let mut due = Vec::new();
         let mut checked = lock(&self.checked);
@@ -54,7 +54,7 @@ impl Claims {
     }
 }
 
-/// A check that panicked leaves nothing half done here.
+/// Ignores lock poisoning, since a panicking check never leaves the map half updated.
 fn lock(checked: &Mutex<Checked>) -> MutexGuard<'_, Checked> {
     checked.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,4 @@
-//! `lab site serve`: shows a course to its author, and every change of it within a second.
+//! `lab site serve`: previews a course, and reloads it within a second of each change.
 
 use std::collections::HashMap;
 use std::io::{self, Write};
@@ -12,17 +12,17 @@ use tiny_http::{Method, Request, Server, StatusCode};
 use super::claims::Claims;
 use super::publish;
 
-/// How often the course's files are looked at.
+/// Interval between checks for changed course files.
 const LOOK: Duration = Duration::from_millis(200);
-/// Where the page asks for changes.
+/// Path that the page polls for changes.
 const CHANGES: &str = "changes.json";
 const SCRIPT: (&str, &str) = ("author.js", include_str!("author.js"));
 
-/// What the author sees now.
+/// The current build of the course.
 struct Preview<'a> {
-    /// State of the files from which it was made.
+    /// Fingerprint of the source files.
     version: u64,
-    /// The site, or what is wrong with the course.
+    /// The site, or the course's errors.
     site: Result<Site<'a>, String>,
 }
 
@@ -101,8 +101,8 @@ fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) {
         },
     };
     let kind = media_type(name);
-    // A browser may stop reading a large file, which must not hold up the others. One that has gone
-    // away is no error.
+    // Respond on a separate thread, so that a stalled download doesn't block other requests. A
+    // closed connection isn't an error.
     std::thread::spawn(move || send(request, status, kind, &data));
 }
 
@@ -122,14 +122,14 @@ fn send(request: Request, status: u16, kind: &str, data: &[u8]) -> io::Result<()
     answer.flush()
 }
 
-/// What the page has to know: whether it is out of date, and which claims of the lessons fail.
+/// JSON for the reload script: the current version and the failing claims.
 fn changes(preview: &Preview<'_>, claims: &Claims) -> Vec<u8> {
     let failed = if preview.site.is_ok() { claims.failed() } else { Vec::new() };
     let version = format!("{:016x}", preview.version);
     json!({ "version": version, "failed": failed }).to_string().into_bytes()
 }
 
-/// The page with the script that reloads it.
+/// Inserts the reload script into a page.
 fn with_script(html: Vec<u8>, version: u64) -> Vec<u8> {
     let html = String::from_utf8_lossy(&html);
     let script = script(version);
@@ -179,24 +179,24 @@ fn media_type(name: &str) -> &'static str {
     types.get(extension).copied().unwrap_or("application/octet-stream")
 }
 
-/// Changes with every file of the course. Hidden files, and those that are no part of it, count
-/// too: reading a course once more costs little.
+/// Fingerprint of the course folder. Hidden and unrelated files count too, since an extra rebuild
+/// is cheap.
 fn state(folder: &Path) -> u64 {
     let mut files = Vec::new();
     collect(folder, 0, &mut files);
     files.sort();
-    // Open pages reload when the server starts again, perhaps with another built page.
+    // Include the process ID, so that open pages reload after a server restart.
     files.push(std::process::id().to_string());
     fingerprint(files.join("\n").as_bytes())
 }
 
-/// Levels of folders that a course has: itself, lessons, and their pictures.
+/// Folder depth of a course: the course itself, its lessons, and their pictures.
 const DEPTH: usize = 3;
 
 fn collect(folder: &Path, depth: usize, files: &mut Vec<String>) {
     let Ok(entries) = std::fs::read_dir(folder) else { return };
     for entry in entries.flatten() {
-        // A file can be gone by now, as editors replace them.
+        // The file may be gone by now, since editors replace files when saving.
         let Ok(metadata) = entry.metadata() else { continue };
         let path = entry.path();
         if metadata.is_dir() && depth + 1 < DEPTH {

@@ -1,4 +1,4 @@
-//! What was answered, and what watchers are told.
+//! Serialises responses and watch events for `--history`.
 
 use serde_json::{Value, json};
 use sim::Outcome;
@@ -14,7 +14,7 @@ use sim::member::{
 
 use super::Object;
 
-/// How a call ended.
+/// Adds a call's outcome to the line.
 pub(super) fn of(outcome: &Outcome, line: &mut Object) {
     match outcome {
         Outcome::Ok { node, response, revision, raft_term } => {
@@ -29,7 +29,7 @@ pub(super) fn of(outcome: &Outcome, line: &mut Object) {
     }
 }
 
-/// What a watcher was told.
+/// Adds a watch response to the line.
 pub(super) fn told(response: &WatchResponse, line: &mut Object) {
     line.put("revision", response.revision.0);
     line.put_if("created", response.created);
@@ -197,7 +197,7 @@ fn event(event: &Event) -> Value {
             object.put("type", "put");
             object.put("kv", key_value(&event.kv));
         }
-        // Of a pair that is gone there is no more to tell.
+        // A delete event has only a key and a revision.
         EventKind::Delete => {
             object.put("type", "delete");
             let mut kv = Object::default();

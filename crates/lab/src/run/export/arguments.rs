@@ -1,4 +1,4 @@
-//! What was asked, with etcd's names; what has its usual value is left out.
+//! Serialises requests for `--history`, with etcd's field names. Default values are omitted.
 
 use serde_json::{Value, json};
 use sim::member::kv_core::{
@@ -165,7 +165,7 @@ fn member(request: &MemberRequest, object: &mut Object) {
     }
 }
 
-/// A member; an id that nobody has is told as it was given.
+/// Adds a member's node name, or its hexadecimal ID if no node has that ID.
 fn named(member: MemberId, object: &mut Object) {
     let id = member.node().map_or(format!("{:x}", member.0), |node| node.to_string());
     object.put("member", id);
