@@ -125,26 +125,55 @@ fn skips_sudo_before_etcdctl_only() {
     assert!(command("sudo crash n1").is_err_and(|error| error.message.contains("Linux shell")));
 }
 
-/// Ten times the text takes about ten times as long. Quadratic time would show here, because it
-/// would take hours.
+/// Repetitions of a piece in a long paste.
+const REPEATS: usize = 100_000;
+
+fn many(piece: &str) -> String {
+    piece.repeat(REPEATS)
+}
+
 #[test]
-fn parses_long_pastes_in_linear_time() {
-    let many = |piece: &str| piece.repeat(600_000 / piece.len());
-    for text in [
-        many("etcdctl put a it's\n"),
-        many("it's\n"),
-        many("# it's\n"),
-        many("# etcdctl put a 'b\n"),
-        many("$ "),
-        many("\u{a0}"),
-        many("x\u{a0}"),
-        format!("etcdctl put a {}", many("x\u{a0}")),
-        format!("etcdctl put a {}", many("$'\\n'")),
-        format!("etcdctl txn <<EOF\n{}", many(" EOF\n")),
-        format!("$ etcdctl txn -i\n{}", many("put a 'b\n")),
-        format!("partition n1 {}", many("\\\n")),
+fn parses_every_line_of_a_long_paste() {
+    for (text, count) in [
+        // Each pair of apostrophes joins two lines into one command.
+        (many("etcdctl put a it's\n"), REPEATS / 2),
+        (many("# it's\n"), REPEATS),
+        (many("# etcdctl put a 'b\n"), REPEATS),
+        (many("\u{a0}"), 1),
+        // In a transcript, lines without a prompt are output.
+        (format!("$ etcdctl txn -i\n{}", many("put a 'b\n")), 1),
     ] {
-        let _ = super::wants_more(&text);
-        let _ = parse_script(&text);
+        let start = text.chars().take(30).collect::<String>();
+        assert_eq!(parse_script(&text).map(|lines| lines.len()), Ok(count), "{start:?}");
+        assert!(!super::wants_more(&text), "{start:?}");
+    }
+}
+
+#[test]
+fn keeps_a_long_value_intact() {
+    // No-break spaces inside a value are kept.
+    let spaced = many("x\u{a0}") + "x";
+    for (value, expected) in [(spaced.clone(), spaced), (many("$'\\n'"), many("\n"))] {
+        let text = format!("etcdctl put a {value}");
+        let line = parse_line(&text).expect("a valid line");
+        // `assert_eq!` would print both long lines.
+        assert!(line.command.to_string() == format!("etcdctl put a '{expected}'"));
+        assert!(!super::wants_more(&text));
+    }
+}
+
+#[test]
+fn locates_the_error_in_a_long_paste() {
+    for (text, column, message, is_incomplete) in [
+        (many("it's\n"), 3, "is never closed", false),
+        (many("$ "), 3, "unknown command `$`", false),
+        (many("x\u{a0}"), 1, "unknown command `x`", false),
+        (format!("etcdctl txn <<EOF\n{}", many(" EOF\n")), 13, "never ends", true),
+        (format!("partition n1 {}", many("\\\n")), 13, "expected `|`", false),
+    ] {
+        let error = parse_script(&text).map(|lines| lines.len()).expect_err(message);
+        assert!(error.message.contains(message), "{error}");
+        assert_eq!((error.line, error.column), (1, column), "{error}");
+        assert_eq!(super::wants_more(&text), is_incomplete, "{error}");
     }
 }
