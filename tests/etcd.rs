@@ -184,7 +184,7 @@ fn difference(recording: &Recording, printed: &[Block]) -> String {
 
 /// Proves: every script has a recording, and there are at least 40 recordings and 600 commands.
 #[test]
-fn enough_is_recorded() {
+fn every_script_has_a_recording() {
     let recordings = recordings();
     let commands: usize = recordings
         .iter()
@@ -208,7 +208,7 @@ fn enough_is_recorded() {
 
 /// Proves: normalisation hides only the listed differences.
 #[test]
-fn only_what_is_listed_is_left_out() {
+fn normalises_only_listed_fields() {
     let same = |one: &str, other: &str| {
         assert_eq!(normalise(one), normalise(other));
     };

@@ -7,7 +7,7 @@ use sim::CallId;
 use sim::member::kv_core::{Bytes, LeaseId};
 use sim::member::{LeaseRequest, LeaseResponse, Request, Response};
 
-use super::effects::{Change, ways};
+use super::effects::{Change, branches};
 use super::revisions::misfit;
 use super::{End, Misfit, Operation};
 
@@ -25,7 +25,7 @@ pub(super) struct Fact {
 
 impl Fact {
     /// Records an observed change of a key. Returns false if it contradicts this fact.
-    pub(super) fn takes(&mut self, seen: Change, key: &Bytes) -> bool {
+    pub(super) fn merge(&mut self, seen: Change, key: &Bytes) -> bool {
         let Some(known) = self.changes.iter_mut().find(|change| change.concerns(key)) else {
             if !self.acknowledged {
                 self.changes.push(seen);
@@ -53,12 +53,12 @@ struct Author {
     called: u64,
     /// Its changes must come after this revision.
     floor: i64,
-    does: Does,
+    effect: Effect,
 }
 
-enum Does {
+enum Effect {
     /// A write that applies exactly one of these branches in full.
-    Ways(Vec<Vec<Change>>),
+    Branches(Vec<Vec<Change>>),
     /// Deletes the keys of a lease. The lease ID is `None` if the client never received it.
     EndLease(Option<LeaseId>),
 }
@@ -68,7 +68,7 @@ pub(super) struct Authors<'a> {
     authors: Vec<Author>,
     operations: &'a [Operation],
     /// Whether any author may change several keys at once.
-    pub(super) do_much: bool,
+    pub(super) any_multi_key: bool,
 }
 
 impl<'a> Authors<'a> {
@@ -77,36 +77,36 @@ impl<'a> Authors<'a> {
         for (operation, (floor, _)) in operations.iter().zip(floors) {
             let (called, floor) = (operation.called, *floor);
             if operation.is_write() && operation.end == End::Unknown {
-                let does = Does::Ways(ways(&operation.request));
-                authors.push(Author { called, floor, does });
+                let effect = Effect::Branches(branches(&operation.request));
+                authors.push(Author { called, floor, effect });
             }
             if let Some(id) = granted(operation) {
-                authors.push(Author { called, floor, does: Does::EndLease(id) });
+                authors.push(Author { called, floor, effect: Effect::EndLease(id) });
             }
         }
-        let does_much = |author: &Author| match &author.does {
-            Does::EndLease(_) => true,
-            Does::Ways(ways) => ways.iter().any(|way| way.len() > 1),
+        let is_multi_key = |author: &Author| match &author.effect {
+            Effect::EndLease(_) => true,
+            Effect::Branches(branches) => branches.iter().any(|branch| branch.len() > 1),
         };
-        let do_much = authors.iter().any(does_much);
-        Authors { authors, operations, do_much }
+        let any_multi_key = authors.iter().any(is_multi_key);
+        Authors { authors, operations, any_multi_key }
     }
 
     /// Number of leases that were, or may have been, granted.
     pub(super) fn leases(&self) -> usize {
-        self.authors.iter().filter(|it| matches!(it.does, Does::EndLease(_))).count()
+        self.authors.iter().filter(|it| matches!(it.effect, Effect::EndLease(_))).count()
     }
 
     /// Whether a lease may have ended before position `by`. `None` matches any lease.
     pub(super) fn may_end(&self, lease: Option<LeaseId>, by: u64) -> bool {
-        self.authors.iter().any(|author| match author.does {
-            Does::EndLease(id) => {
+        self.authors.iter().any(|author| match author.effect {
+            Effect::EndLease(id) => {
                 author.called < by
                     && lease.is_none_or(|lease| {
                         lease != LeaseId::NONE && id.is_none_or(|id| id == lease)
                     })
             }
-            Does::Ways(_) => false,
+            Effect::Branches(_) => false,
         })
     }
 
@@ -134,7 +134,7 @@ impl<'a> Authors<'a> {
             let places = 0..self.authors.len();
             let candidates: Vec<usize> = places.filter(|it| can(&self.authors[*it])).collect();
             if let [only] = candidates[..]
-                && let Does::EndLease(Some(id)) = self.authors[only].does
+                && let Effect::EndLease(Some(id)) = self.authors[only].effect
             {
                 ended.push((id, *revision, fact.call));
             }
@@ -175,21 +175,26 @@ fn granted(operation: &Operation) -> Option<Option<LeaseId>> {
 
 impl Author {
     fn can_have_made(&self, fact: &Fact, revision: i64, facts: &BTreeMap<i64, Fact>) -> bool {
-        match &self.does {
-            Does::Ways(ways) => ways.iter().any(|way| {
-                let is_its = |seen: &Change| way.iter().any(|change| change.explains(seen));
-                fact.changes.iter().all(is_its)
+        match &self.effect {
+            Effect::Branches(branches) => branches.iter().any(|branch| {
+                let is_match = |seen: &Change| branch.iter().any(|change| change.explains(seen));
+                fact.changes.iter().all(is_match)
             }),
-            Does::EndLease(id) => fact.changes.iter().all(|seen| match seen {
+            Effect::EndLease(id) => fact.changes.iter().all(|seen| match seen {
                 Change::Put { .. } => false,
-                Change::Delete { key, .. } => hung_on(*id, key, revision, facts),
+                Change::Delete { key, .. } => may_be_attached(*id, key, revision, facts),
             }),
         }
     }
 }
 
 /// Whether the known facts allow that a key was attached to this lease.
-fn hung_on(id: Option<LeaseId>, key: &Bytes, revision: i64, facts: &BTreeMap<i64, Fact>) -> bool {
+fn may_be_attached(
+    id: Option<LeaseId>,
+    key: &Bytes,
+    revision: i64,
+    facts: &BTreeMap<i64, Fact>,
+) -> bool {
     let before = facts.range(..revision).rev();
     let last = before.flat_map(|(_, fact)| &fact.changes).find(|change| change.concerns(key));
     match last {

@@ -15,7 +15,7 @@ use sim::member::kv_core::{
 use sim::member::{Request, Response};
 
 use super::Operation;
-use super::keys::{covers, tells_all};
+use super::keys::{covers, is_full_read};
 
 /// A change of one key or a range of keys.
 #[derive(Clone, Debug)]
@@ -76,30 +76,33 @@ impl fmt::Display for Change {
 }
 
 /// The alternative sets of changes that a write may make: two for a transaction, otherwise one.
-pub(super) fn ways(request: &Request) -> Vec<Vec<Change>> {
+pub(super) fn branches(request: &Request) -> Vec<Vec<Change>> {
     match request {
         Request::Put(put) => vec![vec![Change::of_put(put)]],
         Request::DeleteRange(delete) => vec![vec![Change::of_delete(delete)]],
         Request::Txn(txn) => {
-            let way = |branch: &[RequestOp]| {
+            let branch = |branch: &[RequestOp]| {
                 let mut changes = Vec::new();
-                branch.iter().for_each(|op| all_of(op, &mut changes));
+                branch.iter().for_each(|op| collect_possible_changes(op, &mut changes));
                 changes
             };
-            vec![way(&txn.success), way(&txn.failure)]
+            vec![branch(&txn.success), branch(&txn.failure)]
         }
         _ => Vec::new(),
     }
 }
 
 /// Collects every change that an operation may make, from both branches of nested transactions.
-fn all_of(op: &RequestOp, changes: &mut Vec<Change>) {
+fn collect_possible_changes(op: &RequestOp, changes: &mut Vec<Change>) {
     match op {
         RequestOp::Range(_) => {}
         RequestOp::Put(put) => changes.push(Change::of_put(put)),
         RequestOp::DeleteRange(delete) => changes.push(Change::of_delete(delete)),
         RequestOp::Txn(txn) => {
-            txn.success.iter().chain(&txn.failure).for_each(|op| all_of(op, changes));
+            txn.success
+                .iter()
+                .chain(&txn.failure)
+                .for_each(|op| collect_possible_changes(op, changes));
         }
     }
 }
@@ -113,14 +116,14 @@ pub(super) fn changes(request: &Request, response: &Response) -> Vec<Change> {
         }
         (Request::Txn(txn), Response::Txn(response)) => {
             let mut changes = Vec::new();
-            made(txn, response, &mut changes);
+            collect_changes(txn, response, &mut changes);
             changes
         }
         _ => Vec::new(),
     }
 }
 
-fn made(txn: &TxnRequest, response: &TxnResponse, changes: &mut Vec<Change>) {
+fn collect_changes(txn: &TxnRequest, response: &TxnResponse, changes: &mut Vec<Change>) {
     for (op, response) in chosen(txn, response) {
         match (op, response) {
             (RequestOp::Put(put), _) => changes.push(Change::of_put(put)),
@@ -129,7 +132,9 @@ fn made(txn: &TxnRequest, response: &TxnResponse, changes: &mut Vec<Change>) {
             {
                 changes.push(Change::of_delete(delete));
             }
-            (RequestOp::Txn(txn), ResponseOp::Txn(response)) => made(txn, response, changes),
+            (RequestOp::Txn(txn), ResponseOp::Txn(response)) => {
+                collect_changes(txn, response, changes)
+            }
             _ => {}
         }
     }
@@ -146,7 +151,7 @@ pub(super) fn chosen<'a>(
 
 /// The state of one key, as reported in a response.
 #[derive(Debug)]
-pub(super) struct Sight<'a> {
+pub(super) struct Observation<'a> {
     pub(super) call: CallId,
     /// Position of the response in the history.
     pub(super) returned: u64,
@@ -159,9 +164,9 @@ pub(super) struct Sight<'a> {
 #[derive(Debug)]
 pub(super) enum Seen<'a> {
     /// The key existed. The value is `None` for a keys-only read.
-    There(&'a KeyValue, Option<&'a Bytes>),
+    Pair(&'a KeyValue, Option<&'a Bytes>),
     /// The key existed, but the response gave no details.
-    Somehow,
+    Present,
     /// The key didn't exist.
     Absent,
     /// The key was deleted at exactly this revision.
@@ -170,7 +175,7 @@ pub(super) enum Seen<'a> {
 
 /// The result of a transaction's conditions.
 #[derive(Debug)]
-pub(super) struct Judged<'a> {
+pub(super) struct Conditions<'a> {
     pub(super) call: CallId,
     pub(super) returned: u64,
     /// Revision just before the transaction.
@@ -181,16 +186,16 @@ pub(super) struct Judged<'a> {
 
 /// Everything that the responses in a history reveal about the store.
 #[derive(Debug, Default)]
-pub(super) struct Told<'a> {
-    pub(super) sights: Vec<Sight<'a>>,
-    pub(super) judged: Vec<Judged<'a>>,
+pub(super) struct Observed<'a> {
+    pub(super) observations: Vec<Observation<'a>>,
+    pub(super) judged: Vec<Conditions<'a>>,
 }
 
 /// Collects observations from responses and watch events. `keys` lists every key that was ever put.
-pub(super) fn told<'a>(operations: &'a [Operation], keys: &BTreeSet<&'a Bytes>) -> Told<'a> {
-    let mut told = Told::default();
+pub(super) fn told<'a>(operations: &'a [Operation], keys: &BTreeSet<&'a Bytes>) -> Observed<'a> {
+    let mut told = Observed::default();
     for operation in operations {
-        watched(operation, &mut told.sights);
+        watched(operation, &mut told.observations);
         let Some((returned, response)) = operation.answer() else { continue };
         let revision = response.revision().0;
         let changed = !changes(&operation.request, response).is_empty();
@@ -204,20 +209,20 @@ pub(super) fn told<'a>(operations: &'a [Operation], keys: &BTreeSet<&'a Bytes>) 
     told
 }
 
-fn watched<'a>(operation: &'a Operation, sights: &mut Vec<Sight<'a>>) {
+fn watched<'a>(operation: &'a Operation, observations: &mut Vec<Observation<'a>>) {
     for (returned, response) in &operation.told {
         for event in &response.events {
             let seen = match event.kind {
-                EventKind::Put => Seen::There(&event.kv, Some(&event.kv.value)),
+                EventKind::Put => Seen::Pair(&event.kv, Some(&event.kv.value)),
                 EventKind::Delete => Seen::Deleted,
             };
             let (call, returned) = (operation.call, *returned);
             let (revision, key) = (event.kv.mod_revision.0, event.kv.key.clone());
-            sights.push(Sight { call, returned, revision, key, seen });
+            observations.push(Observation { call, returned, revision, key, seen });
             if let Some(kv) = &event.prev_kv {
-                let seen = Seen::There(kv, Some(&kv.value));
+                let seen = Seen::Pair(kv, Some(&kv.value));
                 let (revision, key) = (revision - 1, kv.key.clone());
-                sights.push(Sight { call, returned, revision, key, seen });
+                observations.push(Observation { call, returned, revision, key, seen });
             }
         }
     }
@@ -234,7 +239,7 @@ struct Reader<'a, 'r> {
     /// Changes that the call has made so far.
     own: Vec<Change>,
     keys: &'r BTreeSet<&'a Bytes>,
-    told: &'r mut Told<'a>,
+    told: &'r mut Observed<'a>,
 }
 
 impl<'a> Reader<'a, '_> {
@@ -253,7 +258,7 @@ impl<'a> Reader<'a, '_> {
     }
 
     fn txn(&mut self, txn: &'a TxnRequest, response: &'a TxnResponse) {
-        self.told.judged.push(Judged {
+        self.told.judged.push(Conditions {
             call: self.call,
             returned: self.returned,
             revision: self.before,
@@ -285,7 +290,7 @@ impl<'a> Reader<'a, '_> {
     fn see(&mut self, at: Option<i64>, key: &Bytes, seen: Seen<'a>) {
         let revision = at.unwrap_or_else(|| self.now(key));
         let (call, returned, key) = (self.call, self.returned, key.clone());
-        self.told.sights.push(Sight { call, returned, revision, key, seen });
+        self.told.observations.push(Observation { call, returned, revision, key, seen });
     }
 
     fn absent(&mut self, at: Option<i64>, key: &Bytes, end: Option<&Bytes>, there: &[KeyValue]) {
@@ -301,10 +306,10 @@ impl<'a> Reader<'a, '_> {
         let at = (range.revision.0 > 0).then_some(range.revision.0);
         for kv in &response.kvs {
             let value = (!range.keys_only).then_some(&kv.value);
-            self.see(at, &kv.key, Seen::There(kv, value));
+            self.see(at, &kv.key, Seen::Pair(kv, value));
         }
         let now = RangeRequest { keys_only: false, revision: Revision(0), ..range.clone() };
-        if tells_all(&now) {
+        if is_full_read(&now) {
             self.absent(at, &range.key, range.range_end.as_ref(), &response.kvs);
         }
     }
@@ -312,11 +317,11 @@ impl<'a> Reader<'a, '_> {
     fn put(&mut self, put: &'a PutRequest, response: &'a PutResponse) {
         if put.prev_kv {
             match &response.prev_kv {
-                Some(kv) => self.see(None, &kv.key, Seen::There(kv, Some(&kv.value))),
+                Some(kv) => self.see(None, &kv.key, Seen::Pair(kv, Some(&kv.value))),
                 None => self.see(None, &put.key, Seen::Absent),
             }
         } else if put.ignore_value || put.ignore_lease {
-            self.see(None, &put.key, Seen::Somehow);
+            self.see(None, &put.key, Seen::Present);
         }
         self.own.push(Change::of_put(put));
     }
@@ -324,12 +329,12 @@ impl<'a> Reader<'a, '_> {
     fn delete(&mut self, delete: &'a DeleteRangeRequest, response: &'a DeleteRangeResponse) {
         let DeleteRangeRequest { key, range_end, prev_kv } = delete;
         for kv in &response.prev_kvs {
-            self.see(None, &kv.key, Seen::There(kv, Some(&kv.value)));
+            self.see(None, &kv.key, Seen::Pair(kv, Some(&kv.value)));
         }
         if response.deleted == 0 || *prev_kv {
             self.absent(None, key, range_end.as_ref(), &response.prev_kvs);
         } else if range_end.is_none() {
-            self.see(None, key, Seen::Somehow);
+            self.see(None, key, Seen::Present);
         }
         if response.deleted > 0 {
             self.own.push(Change::of_delete(delete));

@@ -15,7 +15,7 @@ use sim::member::kv_core::{
 };
 use sim::member::{Consistency, Request, Response};
 
-use super::effects::{Change, chosen, ways};
+use super::effects::{Change, branches, chosen};
 use super::search::{Finding, Model, Timed, search};
 use super::{End, Misfit, Operation};
 
@@ -49,9 +49,7 @@ impl Model for Key {
             KeyOperation::Put(value) => Some(Some(value.clone())),
             KeyOperation::Get(seen) => (seen == state).then(|| state.clone()),
             KeyOperation::Delete(None) => Some(None),
-            KeyOperation::Delete(Some(was_there)) => {
-                (*was_there == state.is_some()).then_some(None)
-            }
+            KeyOperation::Delete(Some(existed)) => (*existed == state.is_some()).then_some(None),
             KeyOperation::Several(all) => {
                 all.iter().try_fold(state.clone(), |state, operation| self.apply(&state, operation))
             }
@@ -76,7 +74,7 @@ pub fn check(operations: &[Operation], budget: u64) -> Result<Searched, Misfit> 
     let mut searched = Searched::default();
     for key in keys(operations) {
         let history: Vec<Timed<KeyOperation>> =
-            operations.iter().flat_map(|operation| of_key(operation, &key)).collect();
+            operations.iter().flat_map(|operation| key_operations(operation, &key)).collect();
         let found = match search(&Key, &with_deadlines(&history), budget) {
             Finding::Linearizable => Finding::Linearizable,
             Finding::NotLinearizable | Finding::Undecided => search(&Key, &history, budget),
@@ -85,7 +83,7 @@ pub fn check(operations: &[Operation], budget: u64) -> Result<Searched, Misfit> 
             Finding::Linearizable => searched.decided += 1,
             Finding::Undecided => searched.undecided += 1,
             Finding::NotLinearizable => {
-                let about = operations.iter().filter(|o| !of_key(o, &key).is_empty());
+                let about = operations.iter().filter(|o| !key_operations(o, &key).is_empty());
                 let explanation =
                     format!("no order of all calls explains what was read of {key:?}");
                 return Err(Misfit { calls: about.map(|o| o.call).collect(), explanation });
@@ -121,7 +119,7 @@ fn with_deadlines(history: &[Timed<KeyOperation>]) -> Vec<Timed<KeyOperation>> {
 fn keys(operations: &[Operation]) -> BTreeSet<Bytes> {
     let mut keys = BTreeSet::new();
     for operation in operations {
-        for change in ways(&operation.request).into_iter().flatten() {
+        for change in branches(&operation.request).into_iter().flatten() {
             if let Change::Put { key, .. } = change {
                 keys.insert(key);
             }
@@ -148,7 +146,7 @@ pub(super) fn covers(start: &Bytes, end: Option<&Bytes>, key: &Bytes) -> bool {
 }
 
 /// Whether a read returns the complete, current contents of its range.
-pub(super) fn tells_all(range: &RangeRequest) -> bool {
+pub(super) fn is_full_read(range: &RangeRequest) -> bool {
     let plain = RangeRequest {
         key: range.key.clone(),
         range_end: range.range_end.clone(),
@@ -160,7 +158,7 @@ pub(super) fn tells_all(range: &RangeRequest) -> bool {
 }
 
 /// The effects of an operation on one key, including a possible later lease expiry.
-fn of_key(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
+fn key_operations(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
     let called = operation.called;
     let later = |operation| Timed { called, returned: None, operation };
     let mut said: Vec<Timed<KeyOperation>> = match &operation.end {
@@ -172,22 +170,22 @@ fn of_key(operation: &Operation, key: &Bytes) -> Vec<Timed<KeyOperation>> {
         }
         // Allow both branches. That is more lenient than needed, but never rejects a valid history.
         End::Unknown => {
-            let ways = ways(&operation.request);
-            ways.iter().filter_map(|way| one_of(changed(way, key)).map(later)).collect()
+            let branches = branches(&operation.request);
+            branches.iter().filter_map(|branch| combine(changed(branch, key)).map(later)).collect()
         }
     };
-    let hangs = |change: &Change| match change {
+    let attaches_lease = |change: &Change| match change {
         Change::Put { key: put, lease, .. } => put == key && *lease != Some(LeaseId::NONE),
         Change::Delete { .. } => false,
     };
     // Each put with a lease allows one later deletion, when the lease expires.
-    if ways(&operation.request).iter().flatten().any(hangs) {
+    if branches(&operation.request).iter().flatten().any(attaches_lease) {
         said.push(later(KeyOperation::Delete(None)));
     }
     said
 }
 
-fn one_of(mut operations: Vec<KeyOperation>) -> Option<KeyOperation> {
+fn combine(mut operations: Vec<KeyOperation>) -> Option<KeyOperation> {
     match operations.len() {
         0 => None,
         1 => operations.pop(),
@@ -196,44 +194,44 @@ fn one_of(mut operations: Vec<KeyOperation>) -> Option<KeyOperation> {
 }
 
 /// The effects of these changes on one key. A put that keeps the value is ignored.
-fn changed(way: &[Change], key: &Bytes) -> Vec<KeyOperation> {
-    let does = |change: &Change| match change {
+fn changed(branch: &[Change], key: &Bytes) -> Vec<KeyOperation> {
+    let effect = |change: &Change| match change {
         Change::Put { value: Some(value), .. } => Some(KeyOperation::Put(value.clone())),
         Change::Put { value: None, .. } => None,
         Change::Delete { .. } => Some(KeyOperation::Delete(None)),
     };
-    way.iter().filter(|change| change.concerns(key)).filter_map(does).collect()
+    branch.iter().filter(|change| change.concerns(key)).filter_map(effect).collect()
 }
 
 fn answered(request: &Request, response: &Response, key: &Bytes) -> Option<KeyOperation> {
     match (request, response) {
-        (Request::Put(put), _) => one_of(changed(&[Change::of_put(put)], key)),
+        (Request::Put(put), _) => combine(changed(&[Change::of_put(put)], key)),
         (
             Request::Range { range, consistency: Consistency::Linearizable },
             Response::Range(response),
-        ) => got(range, &response.kvs, key),
+        ) => read_of(range, &response.kvs, key),
         (Request::DeleteRange(delete), Response::DeleteRange(response)) => {
             deleted(delete, response.deleted, key)
         }
         (Request::Txn(txn), Response::Txn(response)) => {
             let mut all = Vec::new();
-            within(txn, response, key, &mut all);
+            collect_operations(txn, response, key, &mut all);
             // All compares see the state before the first change.
             let mut compared = Vec::new();
             compares(txn, response, key, &mut compared);
             compared.append(&mut all);
-            one_of(compared)
+            combine(compared)
         }
         _ => None,
     }
 }
 
-fn got(
+fn read_of(
     range: &RangeRequest,
     kvs: &[sim::member::kv_core::KeyValue],
     key: &Bytes,
 ) -> Option<KeyOperation> {
-    let tells = tells_all(range) && covers(&range.key, range.range_end.as_ref(), key);
+    let tells = is_full_read(range) && covers(&range.key, range.range_end.as_ref(), key);
     let seen = kvs.iter().find(|kv| kv.key == *key);
     tells.then(|| KeyOperation::Get(seen.map(|kv| kv.value.clone())))
 }
@@ -244,17 +242,24 @@ fn deleted(delete: &DeleteRangeRequest, count: i64, key: &Bytes) -> Option<KeyOp
     is_meant.then_some(KeyOperation::Delete(told))
 }
 
-fn within(txn: &TxnRequest, response: &TxnResponse, key: &Bytes, all: &mut Vec<KeyOperation>) {
+fn collect_operations(
+    txn: &TxnRequest,
+    response: &TxnResponse,
+    key: &Bytes,
+    all: &mut Vec<KeyOperation>,
+) {
     for (op, response) in chosen(txn, response) {
         match (op, response) {
             (RequestOp::Range(range), ResponseOp::Range(response)) => {
-                all.extend(got(range, &response.kvs, key));
+                all.extend(read_of(range, &response.kvs, key));
             }
             (RequestOp::Put(put), _) => all.extend(changed(&[Change::of_put(put)], key)),
             (RequestOp::DeleteRange(delete), ResponseOp::DeleteRange(response)) => {
                 all.extend(deleted(delete, response.deleted, key));
             }
-            (RequestOp::Txn(txn), ResponseOp::Txn(response)) => within(txn, response, key, all),
+            (RequestOp::Txn(txn), ResponseOp::Txn(response)) => {
+                collect_operations(txn, response, key, all)
+            }
             _ => {}
         }
     }

@@ -30,7 +30,7 @@ use sim::member::{
 };
 
 use super::authors::{Authors, Fact};
-use super::effects::{self, Change, Judged, Seen, Sight, chosen};
+use super::effects::{self, Change, Conditions, Observation, Seen, chosen};
 use super::{End, Misfit, Operation};
 
 type Verdict = Result<(), Misfit>;
@@ -45,19 +45,19 @@ pub fn check(operations: &[Operation]) -> Verdict {
         facts.acknowledge(operation)?;
     }
     let floors = floors(operations);
-    real_time(operations, &floors)?;
+    check_real_time(operations, &floors)?;
     compactions(operations)?;
     let keys = written(operations);
     let told = effects::told(operations, &keys);
-    for sight in &told.sights {
-        facts.learn(sight)?;
+    for observation in &told.observations {
+        facts.learn(observation)?;
     }
     let authors = Authors::new(operations, &floors);
     let mut ended = authors.explain(&facts.changes)?;
     facts.count(operations, &authors)?;
     ended.extend(revoked(operations, &authors));
     let known = Known { facts: &facts, operations, authors: &authors, ended };
-    told.sights.iter().try_for_each(|sight| known.judge(sight))?;
+    told.observations.iter().try_for_each(|observation| known.judge(observation))?;
     told.judged.iter().try_for_each(|judged| known.judge_compares(judged))
 }
 
@@ -97,29 +97,30 @@ impl Facts {
     }
 
     /// Records a write whose effect was observed.
-    fn learn(&mut self, sight: &Sight<'_>) -> Verdict {
-        let (at, change) = match sight.seen {
-            Seen::Somehow | Seen::Absent => return Ok(()),
-            Seen::Deleted => {
-                (sight.revision, Change::Delete { key: sight.key.clone(), range_end: None })
-            }
-            Seen::There(kv, value) => {
-                contradiction(sight, kv)?;
+    fn learn(&mut self, observation: &Observation<'_>) -> Verdict {
+        let (at, change) = match observation.seen {
+            Seen::Present | Seen::Absent => return Ok(()),
+            Seen::Deleted => (
+                observation.revision,
+                Change::Delete { key: observation.key.clone(), range_end: None },
+            ),
+            Seen::Pair(kv, value) => {
+                check_pair(observation, kv)?;
                 let (key, value, lease) = (kv.key.clone(), value.cloned(), Some(kv.lease));
                 (kv.mod_revision.0, Change::Put { key, value, lease })
             }
         };
         let Some(known) = self.changes.get_mut(&at) else {
-            let (call, known_at) = (sight.call, sight.returned);
+            let (call, known_at) = (observation.call, observation.returned);
             let changes = vec![change];
             self.changes.insert(at, Fact { changes, call, acknowledged: false, known_at });
             return Ok(());
         };
-        known.known_at = known.known_at.min(sight.returned);
-        if known.takes(change, &sight.key) {
+        known.known_at = known.known_at.min(observation.returned);
+        if known.merge(change, &observation.key) {
             return Ok(());
         }
-        let (one, other) = (known.call, sight.call);
+        let (one, other) = (known.call, observation.call);
         misfit(&[one, other], format!("calls {one} and {other} tell two stories of revision {at}"))
     }
 
@@ -142,15 +143,18 @@ impl Facts {
     }
 }
 
-fn contradiction(sight: &Sight<'_>, kv: &KeyValue) -> Verdict {
+fn check_pair(observation: &Observation<'_>, kv: &KeyValue) -> Verdict {
     let at = kv.mod_revision.0;
-    if at > sight.revision
+    if at > observation.revision
         || kv.create_revision.0 > at
         || (kv.version == 1) != (kv.create_revision.0 == at)
     {
         return misfit(
-            &[sight.call],
-            format!("call {}: the revisions of {:?} contradict each other", sight.call, kv.key),
+            &[observation.call],
+            format!(
+                "call {}: the revisions of {:?} contradict each other",
+                observation.call, kv.key
+            ),
         );
     }
     Ok(())
@@ -221,7 +225,7 @@ fn is_linearizable(request: &Request) -> bool {
 }
 
 /// Checks that revisions follow real time.
-fn real_time(operations: &[Operation], floors: &[(i64, CallId)]) -> Verdict {
+fn check_real_time(operations: &[Operation], floors: &[(i64, CallId)]) -> Verdict {
     for (operation, (told, earlier)) in operations.iter().zip(floors) {
         let Some((_, response)) = operation.answer() else { continue };
         let revision = response.revision().0;
@@ -336,38 +340,39 @@ impl Known<'_> {
     }
 
     /// Checks that an observed key matches its latest change.
-    fn judge(&self, sight: &Sight<'_>) -> Verdict {
-        let last = self.last(&sight.key, sight.revision);
+    fn judge(&self, observation: &Observation<'_>) -> Verdict {
+        let last = self.last(&observation.key, observation.revision);
         let after = last.map_or(1, |(revision, ..)| revision);
         let was_put = last.is_some_and(|(.., change)| matches!(change, Change::Put { .. }));
-        let fits = match &sight.seen {
+        let fits = match &observation.seen {
             // `learn` already recorded this write, so only a later change can contradict it.
-            Seen::There(kv, _) => {
-                self.has_its_lease(sight, kv)?;
-                after == kv.mod_revision.0 && self.lived_on(sight, kv)
+            Seen::Pair(kv, _) => {
+                self.check_lease(observation, kv)?;
+                after == kv.mod_revision.0 && self.version_fits(observation, kv)
             }
-            Seen::Somehow => was_put || self.may_have(sight, after, Wanted::Put),
-            Seen::Absent => !was_put || self.may_have(sight, after, Wanted::Delete),
-            Seen::Deleted => return self.was_there(sight),
+            Seen::Present => was_put || self.may_have_changed(observation, after, Wanted::Put),
+            Seen::Absent => !was_put || self.may_have_changed(observation, after, Wanted::Delete),
+            Seen::Deleted => return self.existed(observation),
         };
         if fits {
             return Ok(());
         }
-        self.explain(sight, last.map(|(at, fact, _)| (at, fact)))
+        self.explain(observation, last.map(|(at, fact, _)| (at, fact)))
     }
 
     /// Checks that a key could have existed just before a watch reported its deletion.
-    fn was_there(&self, sight: &Sight<'_>) -> Verdict {
-        let (call, returned, revision) = (sight.call, sight.returned, sight.revision - 1);
-        let (key, seen) = (sight.key.clone(), Seen::Somehow);
-        self.judge(&Sight { call, returned, revision, key, seen })
+    fn existed(&self, observation: &Observation<'_>) -> Verdict {
+        let (call, returned, revision) =
+            (observation.call, observation.returned, observation.revision - 1);
+        let (key, seen) = (observation.key.clone(), Seen::Present);
+        self.judge(&Observation { call, returned, revision, key, seen })
     }
 
-    fn explain(&self, sight: &Sight<'_>, last: Option<(i64, &Fact)>) -> Verdict {
-        let Sight { call, revision, key, .. } = sight;
-        let saw = match &sight.seen {
-            Seen::There(kv, _) => format!("as revision {} left it", kv.mod_revision),
-            Seen::Somehow | Seen::Deleted => "there".to_owned(),
+    fn explain(&self, observation: &Observation<'_>, last: Option<(i64, &Fact)>) -> Verdict {
+        let Observation { call, revision, key, .. } = observation;
+        let saw = match &observation.seen {
+            Seen::Pair(kv, _) => format!("as revision {} left it", kv.mod_revision),
+            Seen::Present | Seen::Deleted => "there".to_owned(),
             Seen::Absent => "absent".to_owned(),
         };
         let explanation = match last {
@@ -385,10 +390,11 @@ impl Known<'_> {
     }
 
     /// Checks that the key's lease hadn't already ended.
-    fn has_its_lease(&self, sight: &Sight<'_>, kv: &KeyValue) -> Verdict {
-        let ended = self.ended.iter().find(|(id, at, _)| *id == kv.lease && *at <= sight.revision);
+    fn check_lease(&self, observation: &Observation<'_>, kv: &KeyValue) -> Verdict {
+        let ended =
+            self.ended.iter().find(|(id, at, _)| *id == kv.lease && *at <= observation.revision);
         let Some((id, at, by)) = ended else { return Ok(()) };
-        let (call, key, revision) = (sight.call, &sight.key, sight.revision);
+        let (call, key, revision) = (observation.call, &observation.key, observation.revision);
         misfit(
             &[*by, call],
             format!(
@@ -399,13 +405,13 @@ impl Known<'_> {
     }
 
     /// Whether the key's version and creation revision agree with its known puts and deletions.
-    fn lived_on(&self, sight: &Sight<'_>, kv: &KeyValue) -> bool {
+    fn version_fits(&self, observation: &Observation<'_>, kv: &KeyValue) -> bool {
         let life = self.facts.changes.range(kv.create_revision.0..=kv.mod_revision.0);
         let mut puts = 0;
         for change in life.flat_map(|(_, fact)| &fact.changes) {
             match change {
-                Change::Put { key, .. } if *key == sight.key => puts += 1,
-                Change::Delete { .. } if change.concerns(&sight.key) => return false,
+                Change::Put { key, .. } if *key == observation.key => puts += 1,
+                Change::Delete { .. } if change.concerns(&observation.key) => return false,
                 Change::Put { .. } | Change::Delete { .. } => {}
             }
         }
@@ -414,39 +420,41 @@ impl Known<'_> {
 
     /// Whether an unacknowledged write or an expired lease could have changed the key between
     /// revision `after` and the observation.
-    fn may_have(&self, sight: &Sight<'_>, after: i64, wanted: Wanted) -> bool {
-        if after >= sight.revision {
+    fn may_have_changed(&self, observation: &Observation<'_>, after: i64, wanted: Wanted) -> bool {
+        if after >= observation.revision {
             return false;
         }
         // A revision known only from observations may contain other changes too.
-        let closed = self.facts.changes.range(after + 1..=sight.revision);
-        let closed = closed.filter(|(_, fact)| fact.acknowledged || !self.authors.do_much);
-        let is_room = sight.revision - after > closed.count() as i64;
-        is_room && (self.write_may(sight, wanted) || self.lease_may(sight, wanted))
+        let closed = self.facts.changes.range(after + 1..=observation.revision);
+        let closed = closed.filter(|(_, fact)| fact.acknowledged || !self.authors.any_multi_key);
+        let is_room = observation.revision - after > closed.count() as i64;
+        is_room
+            && (self.write_may_explain(observation, wanted)
+                || self.lease_may_explain(observation, wanted))
     }
 
-    fn write_may(&self, sight: &Sight<'_>, wanted: Wanted) -> bool {
-        let does = |change: &Change| match change {
-            Change::Put { .. } => wanted == Wanted::Put && change.concerns(&sight.key),
-            Change::Delete { .. } => wanted == Wanted::Delete && change.concerns(&sight.key),
+    fn write_may_explain(&self, observation: &Observation<'_>, wanted: Wanted) -> bool {
+        let effect = |change: &Change| match change {
+            Change::Put { .. } => wanted == Wanted::Put && change.concerns(&observation.key),
+            Change::Delete { .. } => wanted == Wanted::Delete && change.concerns(&observation.key),
         };
         self.operations.iter().any(|operation| {
             operation.end == End::Unknown
-                && operation.called < sight.returned
-                && effects::ways(&operation.request).iter().flatten().any(does)
+                && operation.called < observation.returned
+                && effects::branches(&operation.request).iter().flatten().any(effect)
         })
     }
 
-    fn lease_may(&self, sight: &Sight<'_>, wanted: Wanted) -> bool {
-        let lease = match self.last(&sight.key, sight.revision) {
+    fn lease_may_explain(&self, observation: &Observation<'_>, wanted: Wanted) -> bool {
+        let lease = match self.last(&observation.key, observation.revision) {
             Some((.., Change::Put { lease, .. })) => *lease,
             Some((.., Change::Delete { .. })) | None => return false,
         };
-        wanted == Wanted::Delete && self.authors.may_end(lease, sight.returned)
+        wanted == Wanted::Delete && self.authors.may_end(lease, observation.returned)
     }
 
     /// Checks the result of a transaction's conditions, where the compared state is known.
-    fn judge_compares(&self, judged: &Judged<'_>) -> Verdict {
+    fn judge_compares(&self, judged: &Conditions<'_>) -> Verdict {
         let held = |compare: &Compare| self.holds(compare, judged);
         let known: Vec<Option<bool>> = judged.compares.iter().map(held).collect();
         let broken = if judged.held {
@@ -466,17 +474,17 @@ impl Known<'_> {
     }
 
     /// Whether a condition on one key held, or `None` if that is unknown.
-    fn holds(&self, compare: &Compare, judged: &Judged<'_>) -> Option<bool> {
+    fn holds(&self, compare: &Compare, judged: &Conditions<'_>) -> Option<bool> {
         if compare.range_end.is_some() {
             return None;
         }
         let (call, returned, revision) = (judged.call, judged.returned, judged.revision);
         let (key, seen) = (compare.key.clone(), Seen::Absent);
-        let sight = Sight { call, returned, revision, key, seen };
+        let observation = Observation { call, returned, revision, key, seen };
         let last = self.last(&compare.key, revision);
         let after = last.map_or(1, |(at, ..)| at);
         let is_sure = [Wanted::Put, Wanted::Delete];
-        if is_sure.into_iter().any(|wanted| self.may_have(&sight, after, wanted)) {
+        if is_sure.into_iter().any(|wanted| self.may_have_changed(&observation, after, wanted)) {
             return None;
         }
         let order = match (last, &compare.target) {

@@ -108,19 +108,19 @@ fn good(text: &str) {
 /// Asserts that both the revision checker and the search reject a history.
 #[track_caller]
 fn bad(text: &str, because: &str) {
-    only_revisions_tell(text, because);
+    bad_by_revision(text, because);
     assert!(by_search(text).is_err(), "{:?}", by_search(text));
 }
 
 #[track_caller]
-fn only_revisions_tell(text: &str, because: &str) {
+fn bad_by_revision(text: &str, because: &str) {
     let explanation = by_revision(text).expect_err("not linearizable");
     assert!(explanation.contains(because), "{explanation}");
 }
 
 /// Proves: histories that a single store could produce are accepted, even with unknown outcomes.
 #[test]
-fn histories_known_good() {
+fn accepts_valid_histories() {
     good("");
     good("1 2 put x 1 @2\n3 4 get x = 1 @2 mod2\n5 6 get y none @2");
     // A read concurrent with a write may see the old or the new value.
@@ -142,7 +142,7 @@ fn histories_known_good() {
 
 /// Proves: each rule listed in `revisions` is enforced.
 #[test]
-fn histories_known_bad() {
+fn rejects_invalid_histories() {
     // A linearizable read misses an acknowledged write.
     bad("1 2 put x 1 @2\n3 4 get x none @1", "had been answered with revision 2");
     bad(
@@ -171,34 +171,31 @@ fn histories_known_bad() {
 
 /// Proves: revisions expose contradictions that values alone don't.
 #[test]
-fn revisions_that_contradict() {
-    only_revisions_tell("1 2 put x 1 @2\n3 4 put y 1 @2", "both wrote at revision 2");
-    only_revisions_tell("1 2 put x 1 @3\n3 4 put y 1 @2", "answered with revision 3");
-    only_revisions_tell("1 2 put x 1 @4", "only 1 writes were acknowledged");
-    only_revisions_tell("1 2 put x 1 @2\n3 4 get x = 1 @2 mod3", "contradict each other");
-    only_revisions_tell(
+fn rejects_contradictory_revisions() {
+    bad_by_revision("1 2 put x 1 @2\n3 4 put y 1 @2", "both wrote at revision 2");
+    bad_by_revision("1 2 put x 1 @3\n3 4 put y 1 @2", "answered with revision 3");
+    bad_by_revision("1 2 put x 1 @4", "only 1 writes were acknowledged");
+    bad_by_revision("1 2 put x 1 @2\n3 4 get x = 1 @2 mod3", "contradict each other");
+    bad_by_revision(
         "1 2 put x 1 @2\n3 4 put y 2 @3\n5 6 get x = 1 @3 mod3",
         "two stories of revision 3",
     );
     // An effect before its cause: the put of `x` started after revision 3 was reported.
-    only_revisions_tell(
+    bad_by_revision(
         "1 2 put y 1 @2\n3 4 put y 2 @3\n5 - put x 1\n6 7 put y 3 @4\n8 9 get x = 1 @4 mod2",
         "two stories of revision 2",
     );
-    only_revisions_tell(
+    bad_by_revision(
         "1 2 put y 1 @3\n3 - put x 1\n4 5 get x = 1 @3 mod2",
         "no put can have done that",
     );
     // A serializable read may be behind, but must be a prefix, and not ahead.
-    only_revisions_tell(
+    bad_by_revision(
         "1 2 put x 1 @2\n3 4 put x 2 @3\n5 6 stale x = 2 @2 mod3",
         "contradict each other",
     );
-    only_revisions_tell(
-        "1 2 put x 1 @2\n3 4 put y 2 @3\n5 6 stale x none @3",
-        "changed at revision 2",
-    );
-    only_revisions_tell(
+    bad_by_revision("1 2 put x 1 @2\n3 4 put y 2 @3\n5 6 stale x none @3", "changed at revision 2");
+    bad_by_revision(
         "1 - put x 1\n2 3 stale x = 1 @2 mod2\n4 5 get x none @1",
         "answered with revision 2",
     );
@@ -206,10 +203,10 @@ fn revisions_that_contradict() {
 
 /// Proves: a key's creation revision and version restart after a deletion.
 #[test]
-fn a_key_has_one_life_at_a_time() {
+fn deletion_resets_version_and_create_revision() {
     let deleted = "1 2 put x 1 @2\n3 4 del x 1 @3\n5 6 put x 2 @4\n";
     good(&format!("{deleted}7 8 get x = 2 @4 mod4"));
-    only_revisions_tell(
+    bad_by_revision(
         &format!("{deleted}7 8 get x = 2 @4 mod4 create2 version2"),
         "found \"x\" as revision 4 left it",
     );
@@ -289,7 +286,7 @@ mod against_stateright {
     /// Proves: the search agrees with stateright on 1,000 random histories, with similar numbers of
     /// good and bad ones. `RAFT_LAB_HISTORIES` overrides the count.
     #[test]
-    fn a_thousand_random_histories() {
+    fn agrees_on_random_histories() {
         let asked = std::env::var("RAFT_LAB_HISTORIES").ok();
         let histories = asked.and_then(|asked| asked.parse().ok()).unwrap_or(1_000);
         let mut linearizable = 0;

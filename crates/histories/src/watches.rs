@@ -62,23 +62,23 @@ pub fn settled_store(cluster: &Cluster) -> Option<(NodeId, &Store)> {
 /// # Errors
 /// Names the watch and the guarantee that it broke.
 pub fn check(operations: &[Operation], end: Option<Settled<'_>>) -> Verdict {
-    let mut truth = Truth::new(operations);
+    let mut truth = KnownChanges::new(operations);
     if let Some(end) = end {
-        truth.take_store(end.store)?;
+        truth.add_store(end.store)?;
     }
     for operation in operations {
         for event in operation.told.iter().flat_map(|(_, response)| &response.events) {
-            truth.take_event(operation.call, event)?;
+            truth.add_event(operation.call, event)?;
         }
     }
     for operation in operations {
         let Request::Watch { watch, .. } = &*operation.request else { continue };
-        let mut follower = Follower::new(operation, watch, &truth);
-        follower.follow(operation)?;
+        let mut checker = WatchChecker::new(operation, watch, &truth);
+        checker.follow(operation)?;
         if let Some(Settled { store, quiet: Quiet::Yes(live) }) = end
             && live.contains(&operation.call)
         {
-            follower.has_all(store)?;
+            checker.check_complete(store)?;
         }
     }
     Ok(())
@@ -94,27 +94,27 @@ struct Known {
 
 /// All known changes of the store.
 #[derive(Debug)]
-struct Truth {
+struct KnownChanges {
     changes: BTreeMap<i64, BTreeMap<Bytes, Known>>,
     /// First revision of the range in which `changes` is complete.
-    whole_from: i64,
+    complete_from: i64,
     /// Last revision of that range.
-    whole_to: i64,
+    complete_to: i64,
     /// Start position and revision of each compaction that may have succeeded.
     compactions: Vec<(u64, i64)>,
 }
 
-fn wrong(call: CallId, what: &str) -> Verdict {
+fn fail(call: CallId, what: &str) -> Verdict {
     Err(Misfit { calls: vec![call], explanation: format!("watch {call} {what}") })
 }
 
-impl Truth {
+impl KnownChanges {
     /// Collects the acknowledged writes.
-    fn new(operations: &[Operation]) -> Truth {
-        let mut truth = Truth {
+    fn new(operations: &[Operation]) -> KnownChanges {
+        let mut truth = KnownChanges {
             changes: BTreeMap::new(),
-            whole_from: i64::MAX,
-            whole_to: 0,
+            complete_from: i64::MAX,
+            complete_to: 0,
             compactions: Vec::new(),
         };
         for operation in operations {
@@ -138,9 +138,9 @@ impl Truth {
         truth
     }
 
-    fn take_store(&mut self, store: &Store) -> Verdict {
-        self.whole_from = store.compact_revision().0.max(2);
-        self.whole_to = store.revision().0;
+    fn add_store(&mut self, store: &Store) -> Verdict {
+        self.complete_from = store.compact_revision().0.max(2);
+        self.complete_to = store.revision().0;
         let mut recorded: BTreeMap<i64, BTreeMap<Bytes, Known>> = BTreeMap::new();
         for (at, change) in store.changes(Revision(0)) {
             let (kind, kv) = match change {
@@ -153,7 +153,7 @@ impl Truth {
         for (at, keys) in std::mem::take(&mut self.changes) {
             for (key, known) in keys {
                 let same = recorded.get(&at).and_then(|keys| keys.get(&key)).map(|it| it.kind);
-                if at >= self.whole_from && same != Some(known.kind) {
+                if at >= self.complete_from && same != Some(known.kind) {
                     let explanation = format!(
                         "{key:?} was acknowledged at revision {at}, and the store lacks it"
                     );
@@ -163,22 +163,21 @@ impl Truth {
             }
         }
         self.changes = recorded;
-        let empty = (self.whole_from..=self.whole_to).find(|at| !self.changes.contains_key(at));
+        let empty =
+            (self.complete_from..=self.complete_to).find(|at| !self.changes.contains_key(at));
         let Some(at) = empty else { return Ok(()) };
         let explanation = format!("nothing happened at revision {at}, and yet it was counted");
         Err(Misfit { calls: Vec::new(), explanation })
     }
 
-    fn take_event(&mut self, call: CallId, event: &Event) -> Verdict {
+    fn add_event(&mut self, call: CallId, event: &Event) -> Verdict {
         let revision = event.kv.mod_revision.0;
         let key = &event.kv.key;
         let known = self.changes.get_mut(&revision).and_then(|at| at.get_mut(key));
         let Some(known) = known else {
-            if revision > self.whole_to && self.whole_to > 0 || revision >= self.whole_from {
-                return wrong(
-                    call,
-                    &format!("was told of {key:?} at revision {revision}: nothing"),
-                );
+            if revision > self.complete_to && self.complete_to > 0 || revision >= self.complete_from
+            {
+                return fail(call, &format!("was told of {key:?} at revision {revision}: nothing"));
             }
             let kv = (event.kind == EventKind::Put).then(|| event.kv.clone());
             let known = Known { kind: event.kind, kv };
@@ -190,7 +189,7 @@ impl Truth {
             (None, _) | (Some(_), EventKind::Delete) => true,
         };
         if known.kind != event.kind || !same_pair {
-            return wrong(
+            return fail(
                 call,
                 &format!("was told another story of {key:?} at revision {revision} than others"),
             );
@@ -202,7 +201,7 @@ impl Truth {
     }
 
     /// The changes in this revision range that a watch must receive.
-    fn of<'t>(
+    fn expected_changes<'t>(
         &'t self,
         watch: &'t WatchRequest,
         from: i64,
@@ -229,25 +228,29 @@ impl Truth {
 }
 
 /// Checks the responses of one watch in order.
-struct Follower<'a> {
+struct WatchChecker<'a> {
     call: CallId,
     watch: &'a WatchRequest,
-    truth: &'a Truth,
+    truth: &'a KnownChanges,
     /// Next expected revision. `None` until the start revision is known.
     next: Option<i64>,
     /// Events from the fragments of an incomplete response.
-    pieces: Vec<Event>,
+    fragments: Vec<Event>,
 }
 
-impl<'a> Follower<'a> {
-    fn new(operation: &Operation, watch: &'a WatchRequest, truth: &'a Truth) -> Follower<'a> {
+impl<'a> WatchChecker<'a> {
+    fn new(
+        operation: &Operation,
+        watch: &'a WatchRequest,
+        truth: &'a KnownChanges,
+    ) -> WatchChecker<'a> {
         let start = watch.start_revision.0;
         let next = (start != 0).then_some(start);
-        Follower { call: operation.call, watch, truth, next, pieces: Vec::new() }
+        WatchChecker { call: operation.call, watch, truth, next, fragments: Vec::new() }
     }
 
-    fn wrong(&self, what: &str) -> Verdict {
-        wrong(self.call, what)
+    fn fail(&self, what: &str) -> Verdict {
+        fail(self.call, what)
     }
 
     fn follow(&mut self, operation: &Operation) -> Verdict {
@@ -256,20 +259,20 @@ impl<'a> Follower<'a> {
         }
         let Some((returned, response)) = operation.answer() else { return Ok(()) };
         let Response::Watch(last) = response else {
-            return self.wrong("was answered with something else");
+            return self.fail("was answered with something else");
         };
         if operation.told.last().is_some_and(|(at, _)| *at > returned) {
-            return self.wrong("was told something after its end");
+            return self.fail("was told something after its end");
         }
         if last.cancel_reason.is_some() {
             return Ok(());
         }
         let compacted = last.compact_revision.0;
         if compacted == 0 || !self.truth.may_be_compacted(compacted, returned) {
-            return self.wrong("ended, and nobody had compacted anything");
+            return self.fail("ended, and nobody had compacted anything");
         }
         if self.next.is_some_and(|next| next >= compacted) {
-            return self.wrong("ended, although what it was to be told was still there");
+            return self.fail("ended, although what it was to be told was still there");
         }
         Ok(())
     }
@@ -280,20 +283,20 @@ impl<'a> Follower<'a> {
             self.next.get_or_insert(response.revision.0 + 1);
         }
         let Some(next) = self.next else {
-            return self.wrong("was told something before it began");
+            return self.fail("was told something before it began");
         };
-        if response.events.is_empty() && self.pieces.is_empty() {
+        if response.events.is_empty() && self.fragments.is_empty() {
             return if response.created { Ok(()) } else { self.progress(next, response) };
         }
-        self.pieces.extend(response.events.iter().cloned());
+        self.fragments.extend(response.events.iter().cloned());
         if response.fragment {
             return Ok(());
         }
-        let events = std::mem::take(&mut self.pieces);
+        let events = std::mem::take(&mut self.fragments);
         self.events(next, at, &events)?;
         let last = events.last().map_or(0, |event| event.kv.mod_revision.0);
         if last > response.revision.0 {
-            return self.wrong(&format!("was told of revision {last} before it happened"));
+            return self.fail(&format!("was told of revision {last} before it happened"));
         }
         self.next = Some(last + 1);
         Ok(())
@@ -301,8 +304,8 @@ impl<'a> Follower<'a> {
 
     fn progress(&mut self, next: i64, response: &WatchResponse) -> Verdict {
         let upto = response.revision.0;
-        if let Some((at, key)) = self.truth.of(self.watch, next, upto).next() {
-            return self.wrong(&format!(
+        if let Some((at, key)) = self.truth.expected_changes(self.watch, next, upto).next() {
+            return self.fail(&format!(
                 "was told of progress to revision {upto}, but not of {key:?} at revision {at}"
             ));
         }
@@ -315,32 +318,31 @@ impl<'a> Follower<'a> {
         for event in events {
             let (revision, key) = (event.kv.mod_revision.0, &event.kv.key);
             if revision < next || told.last().is_some_and(|(last, _)| *last > revision) {
-                return self.wrong(&format!(
+                return self.fail(&format!(
                     "went back: it was told of {key:?} at revision {revision} too late or again"
                 ));
             }
             if told.contains(&(revision, key)) {
-                return self.wrong(&format!("was told twice of {key:?} at revision {revision}"));
+                return self.fail(&format!("was told twice of {key:?} at revision {revision}"));
             }
             told.push((revision, key));
-            self.one(event, at)?;
+            self.check_event(event, at)?;
         }
         let Some((last, _)) = told.last().copied() else { return Ok(()) };
-        for known in self.truth.of(self.watch, next, last) {
+        for known in self.truth.expected_changes(self.watch, next, last) {
             if !told.contains(&known) {
                 let (revision, key) = known;
                 let torn = told.iter().any(|(at, _)| *at == revision);
                 let what = if torn { "all of" } else { "of" };
-                return self.wrong(&format!(
-                    "was not told {what} revision {revision}: {key:?} is missing"
-                ));
+                return self
+                    .fail(&format!("was not told {what} revision {revision}: {key:?} is missing"));
             }
         }
         Ok(())
     }
 
     /// Checks a single event.
-    fn one(&self, event: &Event, at: u64) -> Verdict {
+    fn check_event(&self, event: &Event, at: u64) -> Verdict {
         let Event { kind, kv, prev_kv } = event;
         let (key, revision) = (&kv.key, kv.mod_revision.0);
         let unwanted = match kind {
@@ -348,13 +350,13 @@ impl<'a> Follower<'a> {
             EventKind::Delete => self.watch.no_delete,
         };
         if unwanted || !covers(&self.watch.key, self.watch.range_end.as_ref(), key) {
-            return self.wrong(&format!("was told of {key:?}, and did not ask for it"));
+            return self.fail(&format!("was told of {key:?}, and did not ask for it"));
         }
         let is_new = *kind == EventKind::Put && kv.version == 1;
         let Some(before) = prev_kv else {
             let is_asked = self.watch.prev_kv && !is_new;
             if is_asked && !self.truth.may_be_compacted(revision, at) {
-                return self.wrong(&format!("was not told what {key:?} was before {revision}"));
+                return self.fail(&format!("was not told what {key:?} was before {revision}"));
             }
             return Ok(());
         };
@@ -367,12 +369,12 @@ impl<'a> Follower<'a> {
         let last = before.mod_revision.0;
         let between = (last + 1..revision).any(|it| self.touched(it, key));
         let known = self.truth.changes.get(&last).and_then(|at| at.get(key));
-        let is_its = known.is_none_or(|known| known.kv.as_ref().is_none_or(|kv| kv == before));
+        let is_match = known.is_none_or(|known| known.kv.as_ref().is_none_or(|kv| kv == before));
         let fits = self.watch.prev_kv && !is_new && before.key == *key && last < revision;
-        if fits && is_chained && !between && is_its {
+        if fits && is_chained && !between && is_match {
             return Ok(());
         }
-        self.wrong(&format!("was told a wrong pair of {key:?} from before revision {revision}"))
+        self.fail(&format!("was told a wrong pair of {key:?} from before revision {revision}"))
     }
 
     fn touched(&self, revision: i64, key: &Bytes) -> bool {
@@ -380,10 +382,10 @@ impl<'a> Follower<'a> {
     }
 
     /// Checks that the watch has received every event by the end of the run.
-    fn has_all(&self, store: &Store) -> Verdict {
+    fn check_complete(&self, store: &Store) -> Verdict {
         let Some(next) = self.next else { return Ok(()) };
-        match self.truth.of(self.watch, next, store.revision().0).next() {
-            Some((at, key)) => self.wrong(&format!("was never told of {key:?} at revision {at}")),
+        match self.truth.expected_changes(self.watch, next, store.revision().0).next() {
+            Some((at, key)) => self.fail(&format!("was never told of {key:?} at revision {at}")),
             None => Ok(()),
         }
     }

@@ -12,12 +12,12 @@ use sim::{Action, Call, CallId, Cluster, FOREVER, LinkChange, Settings, Stage};
 use testkit::Random;
 
 /// Duration of the phase with client calls and faults.
-const BUSY: Micros = Micros::from_secs(20);
+const FAULT_PHASE: Micros = Micros::from_secs(20);
 /// Time allowed for the cluster to recover and for leases to expire.
-const CALM: Micros = Micros::from_secs(15);
+const RECOVERY_PHASE: Micros = Micros::from_secs(15);
 
 /// A run in progress.
-struct Drawn {
+struct RandomRun {
     random: Random,
     cluster: Cluster,
     nodes: u8,
@@ -53,17 +53,17 @@ pub(crate) fn run(seed: u64) -> Cluster {
     let settings = Settings { nodes, seed, snapshot_count, ..Settings::default() };
     let cluster = Cluster::new(settings);
     let (values, leases, watches) = (0, 0, Vec::new());
-    let mut drawn = Drawn { random, cluster, nodes, values, leases, watches };
+    let mut drawn = RandomRun { random, cluster, nodes, values, leases, watches };
     run_for(&mut drawn.cluster, Micros::from_secs(2));
-    drawn.begin();
-    drawn.busy();
-    drawn.calm();
+    drawn.watch_all_keys();
+    drawn.run_with_faults();
+    drawn.recover();
     drawn.cluster
 }
 
-impl Drawn {
+impl RandomRun {
     /// Starts a watch on all keys from revision 1.
-    fn begin(&mut self) {
+    fn watch_all_keys(&mut self) {
         let RangeRequest { key, range_end, .. } = RangeRequest::all();
         let start_revision = Revision(1);
         let watch =
@@ -73,8 +73,8 @@ impl Drawn {
         call(&mut self.cluster, "all", &nodes, request);
     }
 
-    fn busy(&mut self) {
-        let end = self.cluster.now() + BUSY;
+    fn run_with_faults(&mut self) {
+        let end = self.cluster.now() + FAULT_PHASE;
         let (mut next_call, mut next_fault) = (self.cluster.now(), self.cluster.now());
         while self.cluster.now() < end && self.cluster.violation().is_none() {
             if self.cluster.now() >= next_call {
@@ -92,7 +92,7 @@ impl Drawn {
         }
     }
 
-    fn calm(&mut self) {
+    fn recover(&mut self) {
         self.cluster.act(Action::HealAll).ok();
         for node in (1..=self.nodes).map(NodeId) {
             self.cluster.act(Action::Restart(node)).ok();
@@ -102,7 +102,7 @@ impl Drawn {
                 self.cluster.act(Action::SetLink { from: node, to, change }).ok();
             }
         }
-        run_for(&mut self.cluster, CALM);
+        run_for(&mut self.cluster, RECOVERY_PHASE);
     }
 
     fn fault(&mut self) -> Action {

@@ -9,7 +9,7 @@ use sim::member::kv_core::Mutant;
 
 /// Proves: transactions, leases, watches and compaction keep their guarantees under faults.
 #[test]
-fn drawn_runs_hold() {
+fn random_runs_pass() {
     let mut lines = 0;
     for seed in 1..=seeds(60) {
         let cluster = drawn::run(seed);
@@ -22,23 +22,24 @@ fn drawn_runs_hold() {
 /// Proves: keep-alives extend a lease, a leader change never shortens one, and an idle watch gets
 /// correct progress notifications.
 #[test]
-fn stories_hold() {
+fn scripted_scenarios_pass() {
     for seed in 1..=5 {
         stories::kept_alive(seed).unwrap_or_else(|why| panic!("kept alive, seed {seed}: {why}"));
-        stories::inherited(seed).unwrap_or_else(|why| panic!("inherited, seed {seed}: {why}"));
+        stories::lease_after_leader_crash(seed)
+            .unwrap_or_else(|why| panic!("inherited, seed {seed}: {why}"));
     }
-    stories::silence(1).unwrap_or_else(|why| panic!("silence: {why}"));
+    stories::idle_watch(1).unwrap_or_else(|why| panic!("silence: {why}"));
 }
 
 /// Number of seeds to run. `RAFT_LAB_STORE_RUNS` overrides the default.
-fn seeds(usual: u64) -> u64 {
+fn seeds(default: u64) -> u64 {
     let asked = std::env::var("RAFT_LAB_STORE_RUNS").ok();
-    asked.and_then(|asked| asked.parse().ok()).unwrap_or(usual)
+    asked.and_then(|asked| asked.parse().ok()).unwrap_or(default)
 }
 
 /// Runs a seed and checks the result.
 #[cfg(debug_assertions)]
-type Story = fn(u64) -> Result<(), String>;
+type Scenario = fn(u64) -> Result<(), String>;
 
 #[cfg(debug_assertions)]
 fn any(seed: u64) -> Result<(), String> {
@@ -47,13 +48,15 @@ fn any(seed: u64) -> Result<(), String> {
 
 /// For each bug: the scenario that detects it, the seed limit, and the accepted error messages.
 #[cfg(debug_assertions)]
-fn expected(mutant: Mutant) -> (Story, u64, &'static [&'static str]) {
+fn expected(mutant: Mutant) -> (Scenario, u64, &'static [&'static str]) {
     match mutant {
         Mutant::WatchResumesLate => (any, 5, &["was not told of revision"]),
         Mutant::WatchStartsOver => (any, 20, &["went back"]),
         Mutant::WatchTearsRevisions => (any, 5, &["was not told all of revision"]),
         Mutant::WatchSkipsCompacted => (any, 40, &["was not told"]),
-        Mutant::WatchPromisesTooMuch => (stories::silence, 1, &["had been answered with revision"]),
+        Mutant::WatchPromisesTooMuch => {
+            (stories::idle_watch, 1, &["had been answered with revision"])
+        }
         Mutant::WrongPrevKv => (any, 5, &["wrong pair", "contradict each other"]),
         Mutant::EmptyDeleteCounts => (any, 5, &["nothing happened at revision", "revision"]),
         Mutant::TxnTakesRevisions => (any, 5, &["revision"]),
@@ -65,7 +68,9 @@ fn expected(mutant: Mutant) -> (Story, u64, &'static [&'static str]) {
         Mutant::LeaseEndsPiecemeal => (any, 60, &["no deletion can have done that"]),
         Mutant::PutKeepsLease => (any, 20, &["no deletion can have done that"]),
         Mutant::EverybodyRevokes => (stories::kept_alive, 5, &[""]),
-        Mutant::NewLeaderKeepsNoTime => (stories::inherited, 5, &["did not give the lease"]),
+        Mutant::NewLeaderKeepsNoTime => {
+            (stories::lease_after_leader_crash, 5, &["did not give the lease"])
+        }
     }
 }
 
@@ -75,9 +80,9 @@ fn expected(mutant: Mutant) -> (Story, u64, &'static [&'static str]) {
 fn no_mutant_survives() {
     let mut survivors = Vec::new();
     for mutant in Mutant::ALL {
-        let (story, seeds, words) = expected(mutant);
+        let (scenario, seeds, words) = expected(mutant);
         let found = (1..=seeds).find_map(|seed| {
-            let caught = std::panic::catch_unwind(|| mutant.during(|| story(seed)));
+            let caught = std::panic::catch_unwind(|| mutant.during(|| scenario(seed)));
             let why = match caught {
                 Ok(Ok(())) => return None,
                 Ok(Err(why)) => why,

@@ -8,7 +8,7 @@ use sim::{Action, CallId, Cluster, Outcome, Settings};
 
 use crate::drawn::{call, judge, run_for};
 
-fn three(seed: u64) -> Cluster {
+fn three_nodes(seed: u64) -> Cluster {
     let mut cluster = Cluster::new(Settings { seed, ..Settings::default() });
     run_for(&mut cluster, Micros::from_secs(2));
     cluster
@@ -28,7 +28,7 @@ fn put(key: &str, lease: i64) -> Request {
     Request::Put(PutRequest { lease: LeaseId(lease), ..PutRequest::new(key, "v") })
 }
 
-fn is_there(cluster: &mut Cluster, key: &str) -> bool {
+fn key_exists(cluster: &mut Cluster, key: &str) -> bool {
     let range = RangeRequest::key(key);
     let get = Request::Range { range, consistency: Consistency::Linearizable };
     match ask(cluster, &[1, 2, 3], get) {
@@ -45,7 +45,7 @@ fn granted(cluster: &mut Cluster, ttl: i64) -> bool {
 
 /// Keeps a lease alive through each server in turn, then lets it expire.
 pub(crate) fn kept_alive(seed: u64) -> Result<(), String> {
-    let mut cluster = three(seed);
+    let mut cluster = three_nodes(seed);
     if !granted(&mut cluster, 3) {
         return Err("no lease".to_owned());
     }
@@ -58,19 +58,19 @@ pub(crate) fn kept_alive(seed: u64) -> Result<(), String> {
         }
         run_for(&mut cluster, Micros::from_secs(1));
     }
-    if !is_there(&mut cluster, "leased") {
+    if !key_exists(&mut cluster, "leased") {
         return Err("its key is gone, although it was kept alive".to_owned());
     }
     run_for(&mut cluster, Micros::from_secs(5));
-    if is_there(&mut cluster, "leased") {
+    if key_exists(&mut cluster, "leased") {
         return Err("its key is there, although it has run out".to_owned());
     }
     judge(&cluster)
 }
 
 /// Crashes the leader shortly before a lease expires. The new leader must restore the full TTL.
-pub(crate) fn inherited(seed: u64) -> Result<(), String> {
-    let mut cluster = three(seed);
+pub(crate) fn lease_after_leader_crash(seed: u64) -> Result<(), String> {
+    let mut cluster = three_nodes(seed);
     if !granted(&mut cluster, 6) {
         return Err("no lease".to_owned());
     }
@@ -78,21 +78,21 @@ pub(crate) fn inherited(seed: u64) -> Result<(), String> {
     let leader = cluster.leader().ok_or("no leader")?;
     cluster.act(Action::Crash(leader)).map_err(|error| error.to_string())?;
     run_for(&mut cluster, Micros::from_secs(6));
-    let early = is_there(&mut cluster, "leased");
+    let early = key_exists(&mut cluster, "leased");
     cluster.act(Action::Restart(leader)).map_err(|error| error.to_string())?;
     run_for(&mut cluster, Micros::from_secs(8));
     if !early {
         return Err("the new leader did not give the lease its time".to_owned());
     }
-    if is_there(&mut cluster, "leased") {
+    if key_exists(&mut cluster, "leased") {
         return Err("its key is there, although it has run out".to_owned());
     }
     judge(&cluster)
 }
 
 /// Leaves a watch idle for ten minutes, expects a progress notification, then writes a key.
-pub(crate) fn silence(seed: u64) -> Result<(), String> {
-    let mut cluster = three(seed);
+pub(crate) fn idle_watch(seed: u64) -> Result<(), String> {
+    let mut cluster = three_nodes(seed);
     let RangeRequest { key, range_end, .. } = RangeRequest::all();
     let start_revision = Revision(1);
     let watch = WatchRequest {
