@@ -98,30 +98,30 @@ impl Command {
     ///
     /// # Errors
     /// The input is invalid, or a file can't be read or written.
-    pub fn run(self, said: &mut impl Write) -> io::Result<bool> {
+    pub fn run(self, stdout: &mut impl Write) -> io::Result<bool> {
         match self {
             Command::Check { lessons, folder } => {
-                return lessons::check_command(&folder, &lessons, said);
+                return lessons::check_command(&folder, &lessons, stdout);
             }
             Command::New { slug, short, folder } => {
                 let create = if short { lessons::new_short_lesson } else { lessons::new_lesson };
                 let made = create(&folder, &slug)?;
                 writeln!(
-                    said,
+                    stdout,
                     "{}: edit lesson.toml and en.md, then run `lab lessons check {slug} --folder {}`",
                     made.display(),
                     folder.display()
                 )?;
             }
             Command::Pack { slug, folder, link, overwrite } => {
-                pack(&find(folder)?, &slug, link.as_deref(), overwrite, said)?;
+                pack(&find(folder)?, &slug, link.as_deref(), overwrite, stdout)?;
             }
             Command::Print { folder, out, overwrite } => {
                 let folder = find(folder)?;
                 let title = load_course(&folder).map_err(invalid)?.title;
                 let page = teachers_print(&title, &load_all(&folder).map_err(invalid)?)?;
                 overwrite.write(&out, PRINT, page)?;
-                writeln!(said, "{}: open it in a browser, and print it", out.display())?;
+                writeln!(stdout, "{}: open it in a browser, and print it", out.display())?;
             }
             Command::Verify { files, folder, lesson, csv, overwrite } => {
                 let course = load_all(&find(folder)?).map_err(invalid)?;
@@ -129,7 +129,7 @@ impl Command {
                 return verify(
                     &course,
                     &VerifyOptions { files, only: lesson, csv, overwrite },
-                    said,
+                    stdout,
                 );
             }
         }
@@ -142,7 +142,7 @@ fn pack(
     slug: &str,
     site: Option<&str>,
     overwrite: Overwrite,
-    said: &mut impl Write,
+    stdout: &mut impl Write,
 ) -> io::Result<()> {
     let all = load_all(folder).map_err(invalid)?;
     let lesson = all.iter().find(|lesson| lesson.data.id == slug || lesson.folder == slug);
@@ -157,13 +157,13 @@ fn pack(
     let Some(site) = site else {
         let file = format!("{}.lesson.json", lesson.data.id);
         overwrite.write(Path::new(&file), PARCEL, text)?;
-        return writeln!(said, "{file}: the page open-lesson.html of any Raft Lab site opens it");
+        return writeln!(stdout, "{file}: the page open-lesson.html of any Raft Lab site opens it");
     };
     let fragment = link::fragment("#lesson=", &text).map_err(|_| {
         io::Error::other("the lesson is too large for a link: leave out --link to get a file")
     })?;
     let site = site.trim_end_matches("index.html").trim_end_matches('/');
-    writeln!(said, "{site}/open-lesson.html{fragment}")
+    writeln!(stdout, "{site}/open-lesson.html{fragment}")
 }
 
 /// Finds a course in the current directory, or next to the executable, where release archives put

@@ -21,9 +21,9 @@ const SLICE: u32 = 4_096;
 
 /// Provides completion and multi-line input to the line editor.
 #[derive(Helper, Highlighter, Hinter)]
-struct Words;
+struct EditorHelper;
 
-impl Completer for Words {
+impl Completer for EditorHelper {
     type Candidate = String;
 
     fn complete(
@@ -38,7 +38,7 @@ impl Completer for Words {
     }
 }
 
-impl Validator for Words {
+impl Validator for EditorHelper {
     fn validate(&self, context: &mut ValidationContext<'_>) -> rustyline::Result<ValidationResult> {
         // Input continues after an unfinished here-document or a trailing backslash.
         match wants_more(context.input()) {
@@ -58,13 +58,13 @@ pub fn repl(nodes: u8, seed: u64, out: &mut dyn Write) -> io::Result<u8> {
         Session::new(Opening { nodes, seed, interactive: false, ..Opening::default() })
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error.to_string()))?;
     let config = Config::builder().auto_add_history(true).build();
-    let mut editor: Editor<Words, DefaultHistory> =
+    let mut editor: Editor<EditorHelper, DefaultHistory> =
         Editor::with_config(config).map_err(io::Error::other)?;
-    editor.set_helper(Some(Words));
-    let mut told = session.terminal().len();
+    editor.set_helper(Some(EditorHelper));
+    let mut printed = session.terminal().len();
     loop {
         match editor.readline("$ ") {
-            Ok(line) => told = perform(&mut session, &line, told, out)?,
+            Ok(line) => printed = perform(&mut session, &line, printed, out)?,
             // Ctrl-C drops the line.
             Err(ReadlineError::Interrupted) => {}
             Err(ReadlineError::Eof) => break,
@@ -83,14 +83,14 @@ pub fn repl(nodes: u8, seed: u64, out: &mut dyn Write) -> io::Result<u8> {
 fn perform(
     session: &mut Session,
     line: &str,
-    told: usize,
+    printed: usize,
     out: &mut dyn Write,
 ) -> io::Result<usize> {
     // Errors are reported through the terminal entry.
     let _ = session.apply(line);
     while session.busy() && session.advance_while_busy(SLICE) != Progress::Stopped {}
     let entries = session.terminal();
-    for entry in entries.since(told) {
+    for entry in entries.since(printed) {
         print_output(entry, Remarks::Written, out, &mut io::stderr())?;
     }
     out.flush()?;

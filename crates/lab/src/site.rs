@@ -87,14 +87,14 @@ impl Command {
     ///
     /// # Errors
     /// The input is invalid, or a file can't be read or written.
-    pub fn run(self, said: &mut impl Write) -> io::Result<bool> {
+    pub fn run(self, stdout: &mut impl Write) -> io::Result<bool> {
         let with_causes = |error: anyhow::Error| io::Error::other(format!("{error:#}"));
         match self {
             Command::Build { folder, out, scorm, page, overwrite } => {
                 let shell = built_page(page.as_deref())?;
-                let Some(content) = read_checked(&folder, said)? else { return Ok(false) };
+                let Some(content) = read_checked(&folder, stdout)? else { return Ok(false) };
                 let built = build(&shell, &content, out, scorm, overwrite);
-                writeln!(said, "{}", built.map_err(with_causes)?)?;
+                writeln!(stdout, "{}", built.map_err(with_causes)?)?;
             }
             Command::Serve { folder, port, attached, page } => {
                 if attached {
@@ -103,7 +103,7 @@ impl Command {
                         std::process::exit(0);
                     });
                 }
-                serve::serve(&built_page(page.as_deref())?, &folder, port, said)?;
+                serve::serve(&built_page(page.as_deref())?, &folder, port, stdout)?;
             }
             Command::Picture { out, nodes, seed, script, overwrite } => {
                 let picture = site::figure(nodes, seed, &script.join("\n"));
@@ -140,14 +140,14 @@ fn built_page(page: Option<&Path>) -> io::Result<Shell> {
 }
 
 /// Reads a course and runs its lessons. Prints its mistakes, if it has any.
-fn read_checked(folder: &Path, said: &mut impl Write) -> io::Result<Option<Content>> {
+fn read_checked(folder: &Path, stdout: &mut impl Write) -> io::Result<Option<Content>> {
     let (errors, content) = match Content::read(folder) {
         Ok(content) => (lessons::check_all(content.lessons()), Some(content)),
         Err(errors) => (errors, None),
     };
-    errors.iter().try_for_each(|error| writeln!(said, "{error}"))?;
+    errors.iter().try_for_each(|error| writeln!(stdout, "{error}"))?;
     if content.iter().flat_map(Content::lessons).any(|it| !lessons::warnings(it).is_empty()) {
-        writeln!(said, "note: `lab lessons check --folder {}` has advice", folder.display())?;
+        writeln!(stdout, "note: `lab lessons check --folder {}` has advice", folder.display())?;
     }
     Ok(content.filter(|_| errors.is_empty()))
 }

@@ -29,7 +29,7 @@ fn scratch(name: &str) -> PathBuf {
 
 /// Proves: the transcript matches design §8 exactly.
 #[test]
-fn run_prints_the_transcript_of_the_contract() {
+fn run_prints_the_documented_transcript() {
     let script = "nodes 3\nuntil leader\netcdctl put name john\netcdctl get name\n\
                   etcdctl get / --prefix --keys-only\n";
     let output = lab(&["run", "-"], script);
@@ -94,7 +94,7 @@ fn a_saved_session_that_replays_differently_fails() {
 
 /// Proves: remarks go to standard error, and only with -v.
 #[test]
-fn remarks_are_written_on_demand() {
+fn writes_remarks_only_if_verbose() {
     let script = "until leader\n";
     assert_eq!(text(&lab(&["run"], script).stderr), "");
     assert!(text(&lab(&["run", "-v"], script).stderr).contains("leads term 1"));
@@ -103,7 +103,7 @@ fn remarks_are_written_on_demand() {
 /// Proves: trace and history are JSON lines as `docs/trace.md` describes them, and a client's
 /// call can be followed through both.
 #[test]
-fn trace_and_history_tell_the_whole_run() {
+fn trace_and_history_cover_the_whole_run() {
     let (trace, history) = (scratch("run.trace.jsonl"), scratch("run.history.jsonl"));
     let script = "nodes 5\nuntil leader\netcdctl put name john\ncrash leader\nadvance 3s\nrestart\n\
                   advance 1s\n";
@@ -140,7 +140,7 @@ fn trace_and_history_tell_the_whole_run() {
 
 /// Proves: hashes are printed for every seed, and are the same each time.
 #[test]
-fn hashes_repeat_themselves() {
+fn hashes_are_reproducible() {
     let (one, other) =
         (lab(&["hash", "--seeds", "1..7"], ""), lab(&["hash", "--seeds", "1..7"], ""));
     assert_eq!(text(&one.stdout).lines().count(), 7);
@@ -149,7 +149,7 @@ fn hashes_repeat_themselves() {
 
 /// Proves: a campaign reports its coverage, and fails if some fault never took effect.
 #[test]
-fn fuzz_says_what_struck() {
+fn fuzz_reports_fault_coverage() {
     let output = lab(&["fuzz", "--seeds", "1..8", "--steps", "3000", "--jobs", "2"], "");
     let out = text(&output.stdout);
     assert!(out.starts_with("8 seeds, "), "{out}");
@@ -162,7 +162,7 @@ fn fuzz_says_what_struck() {
 
 /// Proves: a violation gives exit status 3, and `lab run` reproduces it from the printed script.
 #[test]
-fn fuzz_prints_scripts_that_convict() {
+fn fuzz_prints_scripts_that_reproduce_failures() {
     for (rule, property) in
         [("majority", "durable-on-quorum"), ("confirm-leadership-before-read", "read-sees-writes")]
     {
@@ -172,16 +172,16 @@ fn fuzz_prints_scripts_that_convict() {
         assert_eq!(output.status.code(), Some(3), "{out}");
         assert!(out.lines().next().is_some_and(|line| line.ends_with(property)), "{out}");
         let (_, script) = out.split_once("\n\n").expect("a script behind an empty line");
-        let convicted = lab(&["run"], script);
-        assert_eq!(convicted.status.code(), Some(3), "{script}");
-        assert!(text(&convicted.stderr).contains(property), "{}", text(&convicted.stderr));
+        let replayed = lab(&["run"], script);
+        assert_eq!(replayed.status.code(), Some(3), "{script}");
+        assert!(text(&replayed.stderr).contains(property), "{}", text(&replayed.stderr));
     }
 }
 
 /// Proves: a link opens as a script that reaches the same event, and invalid links give clear
 /// errors.
 #[test]
-fn a_link_is_made_and_taken_apart() {
+fn links_round_trip() {
     let script = "nodes 5\nset latency 40ms\nuntil leader\netcdctl put name john\n";
     let made = lab(&["link", "make", "--view", "panel=keys"], script);
     let fragment = text(&made.stdout).trim();
@@ -212,19 +212,19 @@ fn a_link_is_made_and_taken_apart() {
 
 /// Proves: the prompt prints the same output for each line as `lab run`.
 #[test]
-fn the_prompt_tells_what_run_prints() {
+fn repl_prints_the_same_output_as_run() {
     let script = "until leader\netcdctl watch a &\netcdctl put a 1\nresume n2\nETCDCTL_API=3 etcdctl txn <<'E'\n\
                   \nput b 2\n\n\nE\netcdctl get b --print-value-only\n";
     let run = lab(&["run", "-"], script);
-    let told: Vec<&str> = text(&run.stdout)
+    let expected: Vec<&str> = text(&run.stdout)
         .lines()
         .filter(|line| !line.starts_with("$ ") && !["put b 2", "E"].contains(line))
         .filter(|line| !line.is_empty())
         .collect();
-    assert!(told.contains(&"[1] PUT") && told.contains(&"SUCCESS"), "{told:?}");
+    assert!(expected.contains(&"[1] PUT") && expected.contains(&"SUCCESS"), "{expected:?}");
     let prompt = lab(&["repl"], script);
     let printed: Vec<&str> = text(&prompt.stdout).lines().filter(|line| !line.is_empty()).collect();
-    assert_eq!(printed, told);
+    assert_eq!(printed, expected);
     assert_eq!(prompt.status.code(), Some(0));
     let broken =
         "disable majority\nuntil leader\npartition n1 n2 | n3 n4 n5\nadvance 10s\nstatus\n";
@@ -239,8 +239,49 @@ fn a_saved_session_ends_where_it_was_saved() {
     let saved = "# raft-lab session 1\nnodes 3\nseed 1\n@0 until leader\n@60 etcdctl watch a\n\
                  # at event 900\n# lines issued 2\n";
     let output = lab(&["run", "-"], saved);
-    let told =
+    let expected =
         "$ nodes 3\n$ seed 1\n$ @0 until leader\n$ @60 etcdctl watch a\n[exit 130]\n$ interrupt\n";
-    assert!(text(&output.stdout).starts_with(told), "{}", text(&output.stdout));
+    assert!(text(&output.stdout).starts_with(expected), "{}", text(&output.stdout));
     assert_eq!(output.status.code(), Some(0));
+}
+
+/// Appends the help of a command, and of all its subcommands, as Markdown sections.
+#[cfg(feature = "site")]
+fn append_help(path: &[&str], page: &mut String) {
+    let output = lab(&[path, &["--help"]].concat(), "");
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    let help = text(&output.stdout).replace("Usage: lab.exe", "Usage: lab");
+    let lines: Vec<&str> = help.lines().map(str::trim_end).collect();
+    let level = if path.len() > 1 { "###" } else { "##" };
+    let name = [&["lab"], path].concat().join(" ");
+    page.push_str(&format!("\n{level} `{name}`\n\n```text\n{}\n```\n", lines.join("\n")));
+
+    let listed = lines.iter().skip_while(|line| **line != "Commands:").skip(1);
+    let names = listed.map_while(|line| line.split_whitespace().next());
+    for name in names.filter(|name| *name != "help") {
+        append_help(&[path, &[name]].concat(), page);
+    }
+}
+
+/// Proves: `docs/lab.md` has the current help of every command.
+#[test]
+#[cfg(feature = "site")]
+fn the_reference_matches_the_help() {
+    const UPDATE: &str = "UPDATE_TRANSCRIPTS=1 cargo test -p lab --test command_line reference";
+    let mut page = format!(
+        "# The `lab` command\n\n\
+         This page lists every command and option, as `--help` prints them. \
+         For the commands inside a script, see [the script language](script.md).\n\n\
+         The page is generated. To change it, edit the help texts in `crates/lab/src`, then run \
+         `{UPDATE}`.\n"
+    );
+    append_help(&[], &mut page);
+    assert!(page.contains("### `lab lessons check`"), "subcommands are missing:\n{page}");
+
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../docs/lab.md");
+    if std::env::var_os("UPDATE_TRANSCRIPTS").is_some() {
+        std::fs::write(&path, &page).expect("docs/lab.md can be written");
+    }
+    let committed = std::fs::read_to_string(&path).unwrap_or_default();
+    assert!(committed.lines().eq(page.lines()), "docs/lab.md is out of date. Run: {UPDATE}");
 }

@@ -93,7 +93,7 @@ fn wait_until(holds: impl Fn() -> bool, what: &str) {
 
 /// Proves: unsupported lines and a missing etcd are reported before anything runs.
 #[test]
-fn what_cannot_run_is_told_first() {
+fn reports_unsupported_lines_before_running() {
     let output = run("unfit.lab", "until leader\n  cut n1 n2\nassert log n1 >= 2\n");
     assert_eq!((output.status.code(), text(&output.stdout)), (Some(2), ""));
     let errors = text(&output.stderr);
@@ -158,7 +158,7 @@ impl Drop for Bystander {
 
 /// Lines that refer to the bystander, an outside file or a program. They name only servers that the
 /// test started, so they are harmless even if the guard is broken.
-const WAYS_OUT: [&str; 18] = [
+const OUTSIDE_LINES: [&str; 18] = [
     "etcdctl --endpoints=ADDRESS del '' --prefix",
     "etcdctl del '' --prefix --endpoints n1,http://ADDRESS",
     "ETCDCTL_ENDPOINTS=ADDRESS etcdctl put was here",
@@ -186,7 +186,7 @@ const WAYS_OUT: [&str; 18] = [
 fn rejects_scripts_that_reach_another_etcd() {
     let bystander = Bystander::start("named");
     let before = bystander.state();
-    for way in WAYS_OUT {
+    for way in OUTSIDE_LINES {
         let way = way.replace("ADDRESS", &bystander.address);
         let way = way.replace("FOLDER", &bystander.folder.display().to_string());
         let output = run("way-out.lab", &format!("until leader\netcdctl put a b\n{way}\n"));
@@ -201,7 +201,7 @@ fn rejects_scripts_that_reach_another_etcd() {
 /// Installs an `etcdctl` wrapper that logs its arguments and variables. It runs the real program
 /// only if given an address, so that nothing contacts the default port. Returns a PATH that starts
 /// with the wrapper's folder.
-fn careful_etcdctl(folder: &Path) -> OsString {
+fn logging_etcdctl(folder: &Path) -> OsString {
     let path = std::env::var_os("PATH").expect("there is a PATH");
     let real = std::env::split_paths(&path).map(|folder| folder.join("etcdctl"));
     let real = real.into_iter().find(|file| file.is_file()).expect("etcdctl is on PATH");
@@ -274,7 +274,7 @@ fn lock_stays_in_its_own_cluster() {
     let script = script("lock.lab", &source);
     let proxy = format!("http://{}", bystander.address);
     let mut real = lab_command(&script);
-    let path = careful_etcdctl(&bystander.folder);
+    let path = logging_etcdctl(&bystander.folder);
     real.env("PATH", path).env("ETCDCTL_ENDPOINTS", &bystander.address);
     let real = real.env("https_proxy", &proxy).env("ALL_PROXY", &proxy).output().expect("lab runs");
     assert_eq!(text(&real.stdout), expected, "{}", text(&real.stderr));

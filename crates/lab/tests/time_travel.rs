@@ -17,12 +17,12 @@ fn not_interactive() -> Opening {
 }
 
 /// Runs a session forward to an event.
-fn go_on(session: &mut Session, event: u64) {
+fn run_to_event(session: &mut Session, event: u64) {
     while session.seq() < event && session.step() {}
 }
 
 /// A session's observable state: trace hash, stage and terminal.
-fn told(session: &Session) -> String {
+fn observable_state(session: &Session) -> String {
     let terminal: Vec<String> = session.terminal().iter().map(|e| format!("{e:?}")).collect();
     let cluster = session.cluster();
     format!("{:016x} {:?}\n{}", cluster.trace_hash(), session.stage(), terminal.join("\n"))
@@ -31,10 +31,10 @@ fn told(session: &Session) -> String {
 /// Design §4: a seek, a clone and a restored copy all match the original run at an event, and
 /// continue identically.
 #[test]
-fn every_way_back_leads_on_as_before() {
-    const POINTS_A_SEED: u64 = 20;
+fn every_way_back_continues_identically() {
+    const POINTS_PER_SEED: u64 = 20;
     let mut compared = 0;
-    for seed in 1..=points().div_ceil(POINTS_A_SEED) {
+    for seed in 1..=points().div_ceil(POINTS_PER_SEED) {
         let mut session = Session::new(not_interactive()).expect("an empty set-up");
         session.apply(&lab::fuzz::script(seed, 800)).expect("a script");
         // Trace hash at each event, taken after all lines due at that event were issued.
@@ -45,7 +45,7 @@ fn every_way_back_leads_on_as_before() {
         assert_eq!(session.cluster().violation(), None, "seed {seed}");
         let events: Vec<u64> = hashes.keys().copied().collect();
         let mut random = testkit::Random::new(seed);
-        for _ in 0..POINTS_A_SEED {
+        for _ in 0..POINTS_PER_SEED {
             let place = random.below(events.len() as u64 - 1) as usize;
             let (here, there) = (events[place], events[(place + 60).min(events.len() - 1)]);
             let at = format!("seed {seed}, event {here}");
@@ -57,10 +57,10 @@ fn every_way_back_leads_on_as_before() {
             assert_eq!(restored.seq(), here, "{at}");
             assert_eq!(restored.cluster().trace_hash(), hashes[&here], "{at}: restored");
             for session in [&mut session, &mut clone, &mut restored] {
-                go_on(session, there);
+                run_to_event(session, there);
                 assert_eq!(session.cluster().trace_hash(), hashes[&there], "{at}: onwards");
             }
-            assert_eq!(told(&clone), told(&session), "{at}: the clone");
+            assert_eq!(observable_state(&clone), observable_state(&session), "{at}: the clone");
             assert_eq!(restored.stage(), session.stage(), "{at}: the restored");
             compared += 1;
         }
@@ -71,7 +71,7 @@ fn every_way_back_leads_on_as_before() {
 /// Proves: a command interrupted in a non-interactive run is also interrupted in an interactive
 /// replay, but newly typed commands aren't.
 #[test]
-fn nobody_was_there_then() {
+fn replay_preserves_automatic_interrupts() {
     let mut session = Session::new(not_interactive()).expect("an empty set-up");
     let hangs = "etcdctl --endpoints=n2 txn <<'E'\n\nput a 1\n\n\nE\n";
     session.apply(&format!("until leader\npause n2\n{hangs}advance 1s\n")).expect("a script");
@@ -79,7 +79,7 @@ fn nobody_was_there_then() {
     let exits = |session: &Session| -> Vec<Option<i32>> {
         session.terminal().iter().map(|entry| entry.exit).collect()
     };
-    assert_eq!(exits(&session)[2], Some(130), "nobody waits for it");
+    assert_eq!(exits(&session)[2], Some(130), "the command is interrupted");
     let saved = session.saved();
     let mut opened = Session::restore(Opening::default(), &saved).expect("what was saved");
     assert_eq!(exits(&opened), exits(&session));
@@ -89,13 +89,13 @@ fn nobody_was_there_then() {
     opened.apply(hangs).expect("a line");
     let end = opened.now_micros() + 30_000_000;
     while opened.now_micros() < end && opened.step() {}
-    assert_eq!(exits(&opened).last(), Some(&None), "somebody is there");
+    assert_eq!(exits(&opened).last(), Some(&None), "an interactive session keeps waiting");
 }
 
 /// Proves: when `lab run` replays a saved session, it waits as long as the user did, even beyond
 /// its own limit.
 #[test]
-fn somebody_was_there_then() {
+fn replay_preserves_interactive_waits() {
     let mut session = Session::new(Opening::default()).expect("an empty set-up");
     session.apply("until leader\netcdctl watch a\n").expect("a script");
     while session.now_micros() < 20_000_000 && session.step() {}

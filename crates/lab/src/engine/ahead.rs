@@ -12,14 +12,14 @@ use sim::NODES_MAX;
 use sim::member::Release;
 use sim::member::raft_core::NodeId;
 
-use super::fit::complaint;
+use super::fit::line_error;
 use super::reach::Bounds;
 
 /// Returns an error for each line that would reach outside the run.
 pub(super) fn outside(lines: &[Line], nodes: u8) -> Vec<ScriptError> {
     let mut nodes = nodes;
     let mut clients: BTreeMap<ClientName, Variables> = BTreeMap::new();
-    let mut complaints = Vec::new();
+    let mut errors = Vec::new();
     for line in lines {
         let name = line.client.clone().unwrap_or_else(ClientName::usual);
         let variables = clients.entry(name).or_default();
@@ -40,13 +40,13 @@ pub(super) fn outside(lines: &[Line], nodes: u8) -> Vec<ScriptError> {
             Command::Unset(names) => variables.unset(names),
             Command::Etcdctl(etcdctl) => {
                 if let Some(message) = why_outside(line, etcdctl, variables, nodes) {
-                    complaints.push(complaint(line, message));
+                    errors.push(line_error(line, message));
                 }
             }
             _ => {}
         }
     }
-    complaints
+    errors
 }
 
 /// Looks up a variable. Member and lease IDs aren't known yet, so they get a placeholder.
@@ -97,7 +97,7 @@ mod tests {
 
     /// Proves: the error repeats the simulator's message and adds the reason.
     #[test]
-    fn says_what_is_refused_and_why() {
+    fn explains_rejected_endpoints() {
         let message = "no endpoint \"localhost:23791\" in this lab: it has n1 to n5 (port 2379). \
                        On a real etcd, a script reaches only its own cluster and folder";
         let script = "nodes 5\netcdctl --endpoints=localhost:23791 get a\n";
@@ -116,7 +116,7 @@ mod tests {
 
     /// Proves: `etcdutl` has the same file and address limits, however its flags are written.
     #[test]
-    fn follows_etcdutl() {
+    fn checks_etcdutl_arguments() {
         let good = "etcdutl snapshot restore b.db --data-dir new --bump-revision 5 -w json \
                     --initial-cluster n1=http://n1:2380 --initial-advertise-peer-urls=http://n1:2380\n\
                     etcdutl snapshot status b.db --nosuch\n";
@@ -137,7 +137,7 @@ mod tests {
 
     /// Proves: lines that depend on IDs or added members pass the static check.
     #[test]
-    fn leaves_ids_and_new_members_to_the_run() {
+    fn accepts_ids_and_added_members() {
         let script = "etcdctl member add n4 --peer-urls=http://n4:2380\nstart n4\n\
                       etcdctl --endpoints=n4 get a\netcdctl move-leader $n2\n\
                       etcdctl put a b --lease=$lease1\n";

@@ -1,16 +1,14 @@
 //! Queries servers through etcd's JSON gateway. Starting `etcdctl` would be too slow for the
 //! polling that `until` needs.
 
-use std::io::{Read as _, Write as _};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use serde_json::{Value, json};
 
 /// Timeout of one query.
-pub(super) const PATIENCE: Duration = Duration::from_millis(1_000);
+pub(super) const TIMEOUT: Duration = Duration::from_millis(1_000);
 
 /// A server's status, as in `endpoint status`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +35,7 @@ pub(super) struct MemberRow {
 
 /// The status of the server at this port, if it answers.
 pub(super) fn status(port: u16) -> Option<Status> {
-    status_of(&post(port, "/v3/maintenance/status", &json!({}), PATIENCE)?)
+    status_of(&post(port, "/v3/maintenance/status", &json!({}), TIMEOUT)?)
 }
 
 fn status_of(answer: &Value) -> Option<Status> {
@@ -56,7 +54,7 @@ fn status_of(answer: &Value) -> Option<Status> {
 /// The members that the server at this port knows.
 pub(super) fn members(port: u16) -> Option<Vec<MemberRow>> {
     let asked = json!({ "linearizable": false });
-    let answer = post(port, "/v3/cluster/member/list", &asked, PATIENCE)?;
+    let answer = post(port, "/v3/cluster/member/list", &asked, TIMEOUT)?;
     let row = |member: &Value| MemberRow {
         id: number(member, "ID"),
         name: member.get("name").and_then(Value::as_str).unwrap_or_default().to_owned(),
@@ -75,7 +73,7 @@ fn texts(list: Option<&Value>) -> Vec<String> {
 /// `Some(None)` if the key doesn't exist.
 pub(super) fn value(port: u16, key: &str) -> Option<Option<Vec<u8>>> {
     let asked = json!({ "key": BASE64.encode(key), "serializable": true });
-    let answer = post(port, "/v3/kv/range", &asked, PATIENCE)?;
+    let answer = post(port, "/v3/kv/range", &asked, TIMEOUT)?;
     answer.get("header")?;
     let Some(pair) = answer.get("kvs").and_then(|kvs| kvs.get(0)) else { return Some(None) };
     // The gateway omits empty values.
@@ -85,15 +83,15 @@ pub(super) fn value(port: u16, key: &str) -> Option<Option<Vec<u8>>> {
 
 /// Hash of a server's store.
 pub(super) fn hash(port: u16) -> Option<u64> {
-    let answer = post(port, "/v3/maintenance/hash", &json!({ "revision": 0 }), PATIENCE)?;
+    let answer = post(port, "/v3/maintenance/hash", &json!({ "revision": 0 }), TIMEOUT)?;
     answer.get("hash").and_then(Value::as_u64)
 }
 
 /// Asks the leader at this port to transfer leadership. The error is the server's message.
-pub(super) fn hand_over(port: u16, to: u64) -> Result<(), String> {
+pub(super) fn transfer_leadership(port: u16, to: u64) -> Result<(), String> {
     let asked = json!({ "targetID": to.to_string() });
-    let patience = Duration::from_secs(10);
-    let answer = post(port, "/v3/maintenance/transfer-leadership", &asked, patience)
+    let timeout = Duration::from_secs(10);
+    let answer = post(port, "/v3/maintenance/transfer-leadership", &asked, timeout)
         .ok_or_else(|| "the leader did not answer".to_owned())?;
     match answer.get("error").and_then(Value::as_str) {
         Some(error) => Err(error.to_owned()),
@@ -110,50 +108,50 @@ fn number(object: &Value, name: &str) -> u64 {
     }
 }
 
-/// A request of HTTP/1.0, whose answer ends with the connection.
-fn post(port: u16, path: &str, body: &Value, patience: Duration) -> Option<Value> {
-    let end = Instant::now() + patience;
-    let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    let mut stream = TcpStream::connect_timeout(&address, patience).ok()?;
-    let body = body.to_string();
-    let length = body.len();
-    let request = format!(
-        "POST {path} HTTP/1.0\r\nHost: 127.0.0.1:{port}\r\nContent-Type: application/json\r\n\
-         Content-Length: {length}\r\n\r\n{body}"
-    );
-    stream.set_write_timeout(Some(patience)).ok()?;
-    stream.write_all(request.as_bytes()).ok()?;
-    let mut answer = Vec::new();
-    let mut buffer = [0; 4_096];
-    loop {
-        let left = end.saturating_duration_since(Instant::now());
-        stream.set_read_timeout(Some(left).filter(|left| !left.is_zero())).ok()?;
-        if left.is_zero() {
-            return None;
-        }
-        match stream.read(&mut buffer).ok()? {
-            0 => break,
-            read => answer.extend_from_slice(buffer.get(..read)?),
-        }
-    }
-    body_of(&answer)
-}
-
-fn body_of(answer: &[u8]) -> Option<Value> {
-    let gap = b"\r\n\r\n";
-    let start = answer.windows(gap.len()).position(|window| window == gap)? + gap.len();
-    serde_json::from_slice(answer.get(start..)?).ok()
+/// Posts JSON to a loopback port, and returns the JSON response, whatever its HTTP status.
+fn post(port: u16, path: &str, body: &Value, timeout: Duration) -> Option<Value> {
+    // A proxy or a redirect could send the request to another server.
+    let config = ureq::Agent::config_builder().proxy(None).max_redirects(0);
+    let agent =
+        config.http_status_as_error(false).timeout_global(Some(timeout)).build().new_agent();
+    let request = agent.post(format!("http://127.0.0.1:{port}{path}"));
+    let response = request.content_type("application/json").send(body.to_string()).ok()?;
+    serde_json::from_reader(response.into_body().into_reader()).ok()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::io::{Read as _, Write as _};
+    use std::net::TcpListener;
+
     use super::*;
+
+    fn listen() -> (TcpListener, u16) {
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let port = listener.local_addr().expect("an address").port();
+        (listener, port)
+    }
+
+    /// Starts a server that answers one request with this head and body. Returns its port.
+    fn serve_once(head: &str, body: &str) -> u16 {
+        let (listener, port) = listen();
+        let response = format!("HTTP/1.1 {head}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+        std::thread::spawn(move || {
+            let (mut stream, _) = listener.accept()?;
+            let mut byte = [0];
+            // The request's only closing brace ends its body.
+            while byte != *b"}" {
+                stream.read_exact(&mut byte)?;
+            }
+            stream.write_all(response.as_bytes())
+        });
+        port
+    }
 
     /// Proves: an etcd 3.5.1 status is parsed, and a missing leader field reads as 0.
     #[test]
     fn reads_a_status() {
-        let answer = b"HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n\
-            {\"header\":{\"cluster_id\":\"1\",\"member_id\":\"9372538179322589801\",\
+        let answer = "{\"header\":{\"cluster_id\":\"1\",\"member_id\":\"9372538179322589801\",\
             \"revision\":\"3\",\"raft_term\":\"2\"},\"version\":\"3.5.1\",\"dbSize\":\"20480\",\
             \"raftIndex\":\"8\",\"raftTerm\":\"2\",\"raftAppliedIndex\":\"7\",\"isLearner\":true}";
         let expected = Status {
@@ -165,14 +163,33 @@ mod tests {
             revision: 3,
             learner: true,
         };
-        assert_eq!(body_of(answer).as_ref().and_then(status_of), Some(expected));
-        assert_eq!(body_of(b"HTTP/1.0 503 Busy\r\n\r\n"), None);
+        assert_eq!(status(serve_once("200 OK", answer)), Some(expected));
+        assert_eq!(status(serve_once("503 Busy", "")), None);
     }
 
-    /// Proves: a query to a closed port returns `None`.
+    /// Proves: the message in an HTTP error response reaches the caller.
     #[test]
-    fn nobody_answers() {
-        let port = std::net::TcpListener::bind("127.0.0.1:0").and_then(|door| door.local_addr());
-        assert_eq!(status(port.expect("a port").port()), None);
+    fn returns_the_error_message_of_the_server() {
+        let port = serve_once("400 Bad Request", r#"{"error":"etcdserver: not leader"}"#);
+        assert_eq!(transfer_leadership(port, 1), Err("etcdserver: not leader".to_owned()));
+    }
+
+    /// Proves: a redirect to another server isn't followed.
+    #[test]
+    fn ignores_redirects() {
+        let (other, other_port) = listen();
+        let head = format!("302 Found\r\nLocation: http://127.0.0.1:{other_port}/");
+        assert_eq!(status(serve_once(&head, "")), None);
+        other.set_nonblocking(true).expect("a non-blocking listener");
+        assert!(other.accept().is_err());
+    }
+
+    /// Proves: a query to a paused server times out, and one to a closed port fails.
+    #[test]
+    fn unresponsive_servers_give_no_status() {
+        let (listener, port) = listen();
+        assert_eq!(status(port), None);
+        drop(listener);
+        assert_eq!(status(port), None);
     }
 }

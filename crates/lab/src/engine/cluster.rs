@@ -20,14 +20,14 @@ use super::names::Addresses;
 use super::process::{self, Process};
 use super::programs::Programs;
 use super::settings::Flags;
-use super::warden::Warden;
+use super::watchdog::Watchdog;
 
 /// Time allowed for a new cluster to become healthy.
-const HEALTHY_WITHIN: Duration = Duration::from_secs(60);
+const HEALTH_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time allowed for a started node to answer, if the cluster has a quorum.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between polls of the cluster.
-pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The nodes of a real cluster, and the settings needed to start them.
 #[derive(Debug)]
@@ -36,12 +36,12 @@ pub(super) struct Cluster {
     folder: PathBuf,
     pub(super) addresses: Addresses,
     /// Keeps other runs away from these addresses.
-    claim: TcpListener,
+    reservation: TcpListener,
     flags: Flags,
-    warden: Rc<RefCell<Warden>>,
+    watchdog: Rc<RefCell<Watchdog>>,
     nodes: Vec<Node>,
     /// Start time of the cluster.
-    pub(super) began: Instant,
+    pub(super) started_at: Instant,
 }
 
 /// One node, which may or may not have a running process.
@@ -51,7 +51,7 @@ struct Node {
     is_paused: bool,
     was_started: bool,
     /// The `--initial-cluster` and `--initial-cluster-state` flags from the node's first start.
-    joined: Vec<String>,
+    join_flags: Vec<String>,
     member_id: Option<u64>,
     /// The latest term that the node reported.
     term: u64,
@@ -80,7 +80,7 @@ impl From<io::Error> for Failure {
 
 /// The result of polling all nodes once.
 #[derive(Debug)]
-pub(super) struct Look {
+pub(super) struct Poll {
     /// Status of each running node that answered.
     pub(super) statuses: Vec<(NodeId, Status)>,
     /// The member list. Empty if no node answered.
@@ -94,16 +94,16 @@ impl Cluster {
         folder: PathBuf,
         nodes: u8,
         flags: Flags,
-        warden: Rc<RefCell<Warden>>,
+        watchdog: Rc<RefCell<Watchdog>>,
         base: Option<Base>,
     ) -> io::Result<Cluster> {
         fs::create_dir_all(&folder)?;
-        let (addresses, claim) = match base {
+        let (addresses, reservation) = match base {
             Some(base) => {
                 for node in (1..=nodes).map(NodeId) {
-                    base.make(node, &folder.join(node.to_string()), &programs, &warden)?;
+                    base.make(node, &folder.join(node.to_string()), &programs, &watchdog)?;
                 }
-                (base.addresses, base.claim)
+                (base.addresses, base.reservation)
             }
             None => Addresses::free(std::process::id())
                 .ok_or_else(|| io::Error::other("there are not 15 free ports on 127.0.0.1"))?,
@@ -111,15 +111,23 @@ impl Cluster {
         let all = (1..=nodes).map(NodeId);
         let list: Vec<String> =
             all.clone().map(|node| format!("{node}={}", addresses.peer_url(node))).collect();
-        let joined = vec![
+        let join_flags = vec![
             format!("--initial-cluster={}", list.join(",")),
             "--initial-cluster-state=new".to_owned(),
         ];
-        let node = |_| Node { joined: joined.clone(), ..Node::new() };
+        let node = |_| Node { join_flags: join_flags.clone(), ..Node::new() };
         let nodes = all.clone().map(node).collect();
-        let began = Instant::now();
-        let mut cluster =
-            Cluster { programs, folder, addresses, claim, flags, warden, nodes, began };
+        let started_at = Instant::now();
+        let mut cluster = Cluster {
+            programs,
+            folder,
+            addresses,
+            reservation,
+            flags,
+            watchdog,
+            nodes,
+            started_at,
+        };
         for node in all {
             cluster.launch(node)?;
         }
@@ -128,24 +136,24 @@ impl Cluster {
     }
 
     fn wait_until_healthy(&mut self) -> io::Result<()> {
-        let end = Instant::now() + HEALTHY_WITHIN;
+        let end = Instant::now() + HEALTH_TIMEOUT;
         loop {
-            let look = self.look();
-            let agree = look.statuses.iter().all(|(_, status)| status.leader != 0);
-            if agree && look.statuses.len() == self.nodes.len() {
+            let poll = self.poll();
+            let agree = poll.statuses.iter().all(|(_, status)| status.leader != 0);
+            if agree && poll.statuses.len() == self.nodes.len() {
                 return Ok(());
             }
-            if let Some(node) = self.first_that_ended()? {
+            if let Some(node) = self.first_exited()? {
                 return Err(self.failed_to_start(node));
             }
             if Instant::now() > end {
                 return Err(io::Error::other("the etcd cluster was not healthy within a minute"));
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
-    fn first_that_ended(&mut self) -> io::Result<Option<NodeId>> {
+    fn first_exited(&mut self) -> io::Result<Option<NodeId>> {
         for (number, node) in (1..).zip(&mut self.nodes) {
             if let Some(process) = &mut node.process
                 && process.ended()?.is_some()
@@ -177,7 +185,7 @@ impl Cluster {
 
     /// Kills all processes. Returns the addresses, so that a restored cluster can reuse them.
     pub(super) fn end(self) -> (Addresses, TcpListener) {
-        (self.addresses, self.claim)
+        (self.addresses, self.reservation)
     }
 
     /// Number of nodes, including those that aren't running.
@@ -223,7 +231,7 @@ impl Cluster {
     fn launch(&mut self, id: NodeId) -> io::Result<()> {
         let log = OpenOptions::new().create(true).append(true).open(self.log(id))?;
         let mut command = self.command(id, log)?;
-        let process = Process::start(&mut command, &self.warden)?;
+        let process = Process::start(&mut command, &self.watchdog)?;
         let node = self.node_mut(id).map_err(io::Error::other)?;
         node.process = Some(process);
         node.is_paused = false;
@@ -244,7 +252,7 @@ impl Cluster {
             .arg(format!("--initial-advertise-peer-urls={peer}"))
             .arg(format!("--initial-cluster-token=raft-lab-{}", std::process::id()))
             .args(self.flags.words())
-            .args(&self.node_mut(id).map_err(io::Error::other)?.joined)
+            .args(&self.node_mut(id).map_err(io::Error::other)?.join_flags)
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log);
@@ -253,14 +261,14 @@ impl Cluster {
 
     /// Waits until a started node knows a leader. Without a quorum, waits only briefly.
     fn wait_for(&mut self, id: NodeId) {
-        let limit = if self.has_quorum() { ANSWERS_WITHIN } else { Duration::from_millis(500) };
+        let limit = if self.has_quorum() { START_TIMEOUT } else { Duration::from_millis(500) };
         let end = Instant::now() + limit;
         let port = self.addresses.client_port(id);
         while Instant::now() < end && self.condition(id) == Condition::Running {
             if ask::status(port).is_some_and(|status| status.leader != 0) {
                 return;
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -365,11 +373,11 @@ impl Cluster {
             format!("{name}={}", self.addresses.peer_url(*member))
         };
         let list: Vec<String> = members.iter().map(entry).collect();
-        let joined = vec![
+        let join_flags = vec![
             format!("--initial-cluster={}", list.join(",")),
             "--initial-cluster-state=existing".to_owned(),
         ];
-        self.node_mut(id)?.joined = joined;
+        self.node_mut(id)?.join_flags = join_flags;
         self.launch(id)?;
         self.wait_for(id);
         Ok(())
@@ -377,10 +385,10 @@ impl Cluster {
 
     /// `transfer`: moves leadership to another node.
     pub(super) fn transfer(&mut self, to: NodeId) -> Result<(), Failure> {
-        let leader = self.look().leader(self).ok_or(ActError::NoLeader)?;
+        let leader = self.poll().leader(self).ok_or(ActError::NoLeader)?;
         let id = self.member_id(to);
         let id = id.ok_or_else(|| Failure::Refused(format!("{to} is not a member")))?;
-        ask::hand_over(self.addresses.client_port(leader), id).map_err(Failure::Refused)
+        ask::transfer_leadership(self.addresses.client_port(leader), id).map_err(Failure::Refused)
     }
 
     /// Resolves a reference such as `leader` to a node ID.
@@ -393,17 +401,17 @@ impl Cluster {
                 Err(refused(&format!("there is no {id}: this cluster has n1 to n{last}")))
             }
             NodeRef::Leader => {
-                self.look().leader(self).ok_or_else(|| refused("there is no leader now"))
+                self.poll().leader(self).ok_or_else(|| refused("there is no leader now"))
             }
             NodeRef::Follower => {
-                let look = self.look();
-                look.follower(self).ok_or_else(|| refused("there is no running follower now"))
+                let poll = self.poll();
+                poll.follower(self).ok_or_else(|| refused("there is no running follower now"))
             }
         }
     }
 
     /// Polls all running nodes for their status.
-    pub(super) fn look(&mut self) -> Look {
+    pub(super) fn poll(&mut self) -> Poll {
         let mut statuses = Vec::new();
         for id in self.all() {
             if self.condition(id) != Condition::Running {
@@ -418,7 +426,7 @@ impl Cluster {
             }
         }
         let members = statuses.first().map(|(id, _)| self.members_known_to(*id));
-        Look { statuses, members: members.unwrap_or_default() }
+        Poll { statuses, members: members.unwrap_or_default() }
     }
 
     /// The member list from the first node that answers.
@@ -455,7 +463,7 @@ impl Cluster {
     }
 
     /// Creates nodes for any newly added members.
-    pub(super) fn make_room(&mut self) {
+    pub(super) fn discover_members(&mut self) {
         self.members();
     }
 
@@ -484,14 +492,14 @@ impl Node {
             process: None,
             is_paused: false,
             was_started: false,
-            joined: Vec::new(),
+            join_flags: Vec::new(),
             member_id: None,
             term: 0,
         }
     }
 }
 
-impl Look {
+impl Poll {
     /// The node that scripts call `leader`: it claims to lead the highest term, and a quorum is
     /// running.
     pub(super) fn leader(&self, cluster: &mut Cluster) -> Option<NodeId> {

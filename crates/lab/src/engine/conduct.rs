@@ -21,21 +21,21 @@ use script::{Assignment, ClientName, Command, EtcdctlLine, Ground, JobId, Line, 
 use sim::member::Micros;
 use sim::{Condition, duration_text};
 
-use super::cluster::{Cluster, Failure, LOOK_EVERY};
-use super::etcdctl::{Etcdctl, Order, changes_members, granted_lease};
+use super::cluster::{Cluster, Failure, POLL_INTERVAL};
+use super::etcdctl::{Etcdctl, Launch, changes_members, granted_lease};
 use super::etcdutl::{Base, restored};
 use super::names::Addresses;
 use super::programs::Programs;
 use super::reach::Bounds;
 use super::settings::Flags;
-use super::warden::Warden;
+use super::watchdog::Watchdog;
 use super::{fit, judge, names, tables};
 use crate::run::{EXIT_CHECK_FAILED, EXIT_OK, Remarks, RunOptions, print};
 
 /// Default limit of `until`, the same as in the simulator.
-const UNTIL: Duration = Duration::from_secs(60);
+const UNTIL_LIMIT: Duration = Duration::from_secs(60);
 /// How long to wait for output from background jobs after each line.
-const JOBS_LISTEN: Duration = Duration::from_millis(150);
+const JOB_OUTPUT_WAIT: Duration = Duration::from_millis(150);
 
 /// Runs the lines and returns the exit status of `lab run`.
 ///
@@ -51,21 +51,21 @@ pub(super) fn conduct(
     if options.remarks == Remarks::Written {
         writeln!(err, "etcd {} ({})", programs.version, programs.etcd.display())?;
     }
-    let mut conductor = Conductor::new(programs, options.nodes)?;
+    let mut runner = Runner::new(programs, options.nodes)?;
     for line in lines {
         if matches!(line.command, Command::Blank | Command::Comment(_)) {
             continue;
         }
-        let entry = conductor.take(line)?;
+        let entry = runner.take(line)?;
         print(&entry, options.remarks, out, err)?;
         out.flush()?;
     }
-    Ok(if conductor.failed_checks > 0 { EXIT_CHECK_FAILED } else { EXIT_OK })
+    Ok(if runner.failed_checks > 0 { EXIT_CHECK_FAILED } else { EXIT_OK })
 }
 
 /// State of a running script. Fields are dropped in order, so the watchdog must stay last to
 /// outlive all processes.
-struct Conductor {
+struct Runner {
     clients: BTreeMap<ClientName, Client>,
     cluster: Option<Cluster>,
     /// Ids of the leases that were granted, in order.
@@ -84,7 +84,7 @@ struct Conductor {
     folder: PathBuf,
     /// Working directory of `etcdctl` and `etcdutl`. Its files outlive a cluster.
     files: PathBuf,
-    warden: Rc<RefCell<Warden>>,
+    watchdog: Rc<RefCell<Watchdog>>,
 }
 
 /// One client's shell state.
@@ -100,13 +100,13 @@ struct Job {
     process: Etcdctl,
 }
 
-impl Conductor {
-    fn new(programs: Programs, nodes: u8) -> io::Result<Conductor> {
+impl Runner {
+    fn new(programs: Programs, nodes: u8) -> io::Result<Runner> {
         let folder = new_folder()?;
-        let warden = Rc::new(RefCell::new(Warden::start(&folder)?));
+        let watchdog = Rc::new(RefCell::new(Watchdog::start(&folder)?));
         let files = folder.join("files");
         std::fs::create_dir(&files)?;
-        Ok(Conductor {
+        Ok(Runner {
             clients: BTreeMap::new(),
             cluster: None,
             leases: Vec::new(),
@@ -119,7 +119,7 @@ impl Conductor {
             programs,
             folder,
             files,
-            warden,
+            watchdog,
         })
     }
 
@@ -129,12 +129,12 @@ impl Conductor {
         if fit::needs_cluster(&line.command) && self.cluster.is_none() {
             self.start_cluster()?;
         }
-        let output = match self.perform(line, &client) {
+        let output = match self.execute(line, &client) {
             Ok(output) => output,
             Err(Failure::Refused(message)) => terminal::refused(&message),
             Err(Failure::Broken(error)) => return Err(error),
         };
-        let jobs = self.listen_to_jobs()?;
+        let jobs = self.collect_job_output()?;
         Ok(TerminalEntry {
             client: client.to_string(),
             source: line.text(),
@@ -150,9 +150,9 @@ impl Conductor {
         self.clusters += 1;
         let folder = self.folder.join(format!("cluster{}", self.clusters));
         let (programs, flags) = (self.programs.clone(), self.flags.clone());
-        let warden = Rc::clone(&self.warden);
+        let watchdog = Rc::clone(&self.watchdog);
         let base = self.base.take();
-        self.cluster = Some(Cluster::start(programs, folder, self.nodes, flags, warden, base)?);
+        self.cluster = Some(Cluster::start(programs, folder, self.nodes, flags, watchdog, base)?);
         Ok(())
     }
 
@@ -161,7 +161,7 @@ impl Conductor {
     fn end_cluster(&mut self) -> Option<(Addresses, TcpListener)> {
         self.clients.values_mut().for_each(|client| client.jobs.clear());
         self.leases.clear();
-        let unused = self.base.take().map(|base| (base.addresses, base.claim));
+        let unused = self.base.take().map(|base| (base.addresses, base.reservation));
         self.cluster.take().map(Cluster::end).or(unused)
     }
 
@@ -177,13 +177,13 @@ impl Conductor {
             )));
         }
         self.nodes = nodes;
-        if let Some((addresses, claim)) = self.end_cluster() {
-            self.base = Some(Base { restore, files: self.files.clone(), addresses, claim });
+        if let Some((addresses, reservation)) = self.end_cluster() {
+            self.base = Some(Base { restore, files: self.files.clone(), addresses, reservation });
         }
         Ok(())
     }
 
-    fn perform(&mut self, line: &Line, client: &ClientName) -> Result<Output, Failure> {
+    fn execute(&mut self, line: &Line, client: &ClientName) -> Result<Output, Failure> {
         match &line.command {
             Command::Nodes(nodes) => {
                 self.nodes = *nodes;
@@ -218,13 +218,13 @@ impl Conductor {
             Command::Advance(time) => std::thread::sleep(Duration::from_micros(time.0)),
             Command::Until { predicate, limit } => return Ok(self.until(predicate, *limit)),
             Command::Assert(predicate) => return Ok(self.assert(predicate)),
-            command => return self.steer(command),
+            command => return self.control(command),
         }
         Ok(Output::default())
     }
 
     /// Runs the commands that control or inspect the etcd processes.
-    fn steer(&mut self, command: &Command) -> Result<Output, Failure> {
+    fn control(&mut self, command: &Command) -> Result<Output, Failure> {
         let Some(cluster) = &mut self.cluster else { return Ok(Output::default()) };
         match command {
             Command::Crash(node) => {
@@ -329,7 +329,7 @@ impl Conductor {
         if changes_members(&words)
             && let Some(cluster) = &mut self.cluster
         {
-            cluster.make_room();
+            cluster.discover_members();
         }
         Ok(output)
     }
@@ -344,8 +344,8 @@ impl Conductor {
             Ok(line) => line,
             Err(outside) => return Ok(Output::error(outside, exit::BAD_ARGUMENTS)),
         };
-        let order = Order { program, folder: &self.files, line, input: String::new() };
-        let mut process = Etcdctl::start(order, &self.warden)?;
+        let launch = Launch { program, folder: &self.files, line, input: String::new() };
+        let mut process = Etcdctl::start(launch, &self.watchdog)?;
         let status = process.wait()?;
         if let Some(restore) = restored(words, self.programs.release).filter(|_| status == 0) {
             self.restored.insert(restore.directory.clone(), restore);
@@ -378,12 +378,12 @@ impl Conductor {
             Err(outside) => return Ok(Err(Output::error(outside, exit::BAD_ARGUMENTS))),
         };
         // Another etcdctl version may accept a line that the lab can't parse, and so can't check.
-        if let (false, Some(refusal)) = (self.programs.is_followed, &line.refusal) {
+        if let (false, Some(refusal)) = (self.programs.has_same_parser, &line.refusal) {
             return Ok(Err(refusal.clone().into()));
         }
         let program = &self.programs.etcdctl;
-        let order = Order { program, folder: &self.files, line, input };
-        Etcdctl::start(order, &self.warden).map(Ok)
+        let launch = Launch { program, folder: &self.files, line, input };
+        Etcdctl::start(launch, &self.watchdog).map(Ok)
     }
 
     /// Converts etcdctl's output to transcript form.
@@ -404,30 +404,30 @@ impl Conductor {
             return Err(Failure::Refused(format!("kill: %{}: no such job", id.0)));
         };
         let mut job = jobs.remove(place);
-        Ok(job.process.end_by(Signal::TERM)?)
+        Ok(job.process.terminate(Signal::TERM)?)
     }
 
     /// Collects new output from background jobs, prefixing each line with its job number.
-    fn listen_to_jobs(&mut self) -> io::Result<String> {
+    fn collect_job_output(&mut self) -> io::Result<String> {
         if self.clients.values().all(|client| client.jobs.is_empty()) {
             return Ok(String::new());
         }
-        std::thread::sleep(JOBS_LISTEN);
-        let mut heard = Vec::new();
+        std::thread::sleep(JOB_OUTPUT_WAIT);
+        let mut outputs = Vec::new();
         for client in self.clients.values_mut() {
             let mut still_running = Vec::new();
             for mut job in std::mem::take(&mut client.jobs) {
                 if job.process.has_ended()? {
-                    heard.push((job.id, job.process.take_all()));
+                    outputs.push((job.id, job.process.take_all()));
                 } else {
-                    heard.push((job.id, job.process.take_lines()));
+                    outputs.push((job.id, job.process.take_lines()));
                     still_running.push(job);
                 }
             }
             client.jobs = still_running;
         }
         let mut text = String::new();
-        for (id, streams) in heard {
+        for (id, streams) in outputs {
             let Output { stdout, stderr, .. } = self.output(streams, 0);
             for line in stdout.lines().chain(stderr.lines()) {
                 text.push_str(&format!("[{}] {line}\n", id.0));
@@ -437,7 +437,7 @@ impl Conductor {
     }
 
     fn until(&mut self, predicate: &Predicate, limit: Option<Micros>) -> Output {
-        let limit = limit.map_or(UNTIL, |limit| Duration::from_micros(limit.0));
+        let limit = limit.map_or(UNTIL_LIMIT, |limit| Duration::from_micros(limit.0));
         let end = Instant::now() + limit;
         while !self.holds(predicate) {
             if Instant::now() >= end {
@@ -446,7 +446,7 @@ impl Conductor {
                 let limit = duration_text(Micros(micros));
                 return terminal::refused(&format!("not within {limit}: {predicate}"));
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
         Output::default()
     }
@@ -483,20 +483,20 @@ fn new_folder() -> io::Result<PathBuf> {
 
 /// Runs `status`. Servers don't report their last log index, so that column shows `-`.
 fn status(cluster: &mut Cluster) -> Output {
-    let look = cluster.look();
+    let poll = cluster.poll();
     let mut stdout = status_row(["NODE", "ROLE", "TERM", "LOG", "COMMIT", "APPLIED"]);
     for id in cluster.all() {
         let role = match cluster.condition(id) {
             Condition::Crashed if !cluster.was_started(id) => "not started",
             Condition::Crashed => "crashed",
             Condition::Paused => "paused",
-            Condition::Running => match look.status(id) {
+            Condition::Running => match poll.status(id) {
                 None => "silent",
                 Some(status) if status.leader == status.id => "leader",
                 Some(_) => "follower",
             },
         };
-        let row = look.status(id).map_or_else(
+        let row = poll.status(id).map_or_else(
             || format!("{:<5}{role}\n", id.to_string()),
             |status| {
                 let numbers = [status.term, status.commit, status.applied];

@@ -15,19 +15,19 @@ use rustix::process::Signal;
 use sim::member::Release;
 
 use super::process::{self, Process};
-use super::reach::{Admitted, NOWHERE};
-use super::warden::Warden;
+use super::reach::{Admitted, MISSING_PROGRAM};
+use super::watchdog::Watchdog;
 
 /// Time limit for commands that have no timeout of their own, such as `watch`.
-const ENDLESS: Duration = Duration::from_secs(10);
+const ENDLESS_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for all other commands. It is longer than any wait in a script.
-const STUCK: Duration = Duration::from_secs(600);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(600);
 /// Time allowed for a command to exit after a signal.
-const TO_END: Duration = Duration::from_secs(3);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A program to run, with its arguments, working directory and input.
 #[derive(Clone, Debug)]
-pub(super) struct Order<'a> {
+pub(super) struct Launch<'a> {
     pub(super) program: &'a Path,
     pub(super) folder: &'a Path,
     pub(super) line: Admitted,
@@ -41,7 +41,7 @@ pub(super) struct Etcdctl {
     stdout: Pipe,
     stderr: Pipe,
     limit: Duration,
-    /// The program that [`NOWHERE`] stands for.
+    /// The program that [`MISSING_PROGRAM`] stands for.
     missing: Option<String>,
 }
 
@@ -54,25 +54,25 @@ struct Pipe {
 
 impl Etcdctl {
     /// Starts the program, and threads that read its output.
-    pub(super) fn start(order: Order, warden: &Rc<RefCell<Warden>>) -> io::Result<Etcdctl> {
-        let Admitted { words, variables, missing, .. } = order.line;
-        let mut command = process::command(order.program);
+    pub(super) fn start(launch: Launch, watchdog: &Rc<RefCell<Watchdog>>) -> io::Result<Etcdctl> {
+        let Admitted { words, variables, missing, .. } = launch.line;
+        let mut command = process::command(launch.program);
         command
             .args(&words)
             .envs(variables)
-            .current_dir(order.folder)
-            .stdin(if order.input.is_empty() { Stdio::null() } else { Stdio::piped() })
+            .current_dir(launch.folder)
+            .stdin(if launch.input.is_empty() { Stdio::null() } else { Stdio::piped() })
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
-        let mut process = Process::start(&mut command, warden)?;
+        let mut process = Process::start(&mut command, watchdog)?;
         let child = process.child();
         if let Some(mut stdin) = child.stdin.take() {
-            let input = order.input;
+            let input = launch.input;
             // The program may exit without reading all its input.
             std::thread::spawn(move || stdin.write_all(input.as_bytes()));
         }
         let (stdout, stderr) = (Pipe::read(child.stdout.take()), Pipe::read(child.stderr.take()));
-        let limit = if is_endless(&words) { ENDLESS } else { STUCK };
+        let limit = if is_endless(&words) { ENDLESS_TIMEOUT } else { COMMAND_TIMEOUT };
         Ok(Etcdctl { process, stdout, stderr, limit, missing })
     }
 
@@ -82,7 +82,7 @@ impl Etcdctl {
         if let Some(status) = self.process.wait(self.limit)? {
             return Ok(exit_status(status));
         }
-        self.end_by(Signal::INT)?;
+        self.terminate(Signal::INT)?;
         Ok(128 + Signal::INT.as_raw())
     }
 
@@ -92,9 +92,9 @@ impl Etcdctl {
     }
 
     /// Sends a signal, then kills the program if it doesn't exit in time.
-    pub(super) fn end_by(&mut self, signal: Signal) -> io::Result<()> {
+    pub(super) fn terminate(&mut self, signal: Signal) -> io::Result<()> {
         self.process.signal(signal)?;
-        if self.process.wait(TO_END)?.is_none() {
+        if self.process.wait(EXIT_TIMEOUT)?.is_none() {
             self.process.kill()?;
         }
         Ok(())
@@ -103,19 +103,19 @@ impl Etcdctl {
     /// Takes the remaining standard output and standard error of a program that has exited.
     pub(super) fn take_all(&mut self) -> (String, String) {
         let stderr = self.stderr.take_all();
-        (self.stdout.take_all(), self.name_missing(stderr))
+        (self.stdout.take_all(), self.restore_program_name(stderr))
     }
 
     /// Takes the complete lines that a running program has written so far.
     pub(super) fn take_lines(&mut self) -> (String, String) {
         let stderr = self.stderr.take_lines();
-        (self.stdout.take_lines(), self.name_missing(stderr))
+        (self.stdout.take_lines(), self.restore_program_name(stderr))
     }
 
-    /// Replaces [`NOWHERE`] with the program name that the script used.
-    fn name_missing(&self, text: String) -> String {
+    /// Replaces [`MISSING_PROGRAM`] with the program name that the script used.
+    fn restore_program_name(&self, text: String) -> String {
         match &self.missing {
-            Some(program) => text.replace(NOWHERE, program),
+            Some(program) => text.replace(MISSING_PROGRAM, program),
             None => text,
         }
     }
@@ -241,7 +241,7 @@ mod tests {
     /// Proves: commands without a timeout are recognised, and keys with the same names aren't
     /// mistaken for them.
     #[test]
-    fn endless_commands_are_known() {
+    fn recognises_commands_without_a_timeout() {
         for line in [
             "watch a",
             "--endpoints n1 watch a",

@@ -10,11 +10,11 @@ use etcdctl::args::{Restore, Utility};
 use sim::member::Release;
 use sim::member::raft_core::NodeId;
 
-use super::etcdctl::{Etcdctl, Order};
+use super::etcdctl::{Etcdctl, Launch};
 use super::names::Addresses;
 use super::programs::Programs;
 use super::reach::{Admitted, Bounds, Outside, Reach};
-use super::warden::Warden;
+use super::watchdog::Watchdog;
 
 /// Flags whose values are member addresses.
 const ADDRESSES: [(&str, Reach); 2] =
@@ -51,7 +51,7 @@ pub(super) struct Base {
     /// Folder that contains the backup.
     pub(super) files: PathBuf,
     pub(super) addresses: Addresses,
-    pub(super) claim: TcpListener,
+    pub(super) reservation: TcpListener,
 }
 
 /// Parses a `snapshot restore` command. `None` for any other command.
@@ -69,7 +69,7 @@ impl Base {
         node: NodeId,
         directory: &Path,
         programs: &Programs,
-        warden: &Rc<RefCell<Warden>>,
+        watchdog: &Rc<RefCell<Watchdog>>,
     ) -> io::Result<()> {
         let Some(program) = &programs.etcdutl else { return Err(io::Error::other("no etcdutl")) };
         let Restore { file, members, bump, .. } = &self.restore;
@@ -87,8 +87,8 @@ impl Base {
             words.extend([format!("--bump-revision={bump}"), "--mark-compacted".to_owned()]);
         }
         let line = Admitted { words, ..Admitted::default() };
-        let order = Order { program, folder: &self.files, line, input: String::new() };
-        let mut process = Etcdctl::start(order, warden)?;
+        let launch = Launch { program, folder: &self.files, line, input: String::new() };
+        let mut process = Etcdctl::start(launch, watchdog)?;
         if process.wait()? == 0 {
             return Ok(());
         }

@@ -8,23 +8,23 @@ use sim::NODES_MAX;
 use super::settings;
 
 /// Returns an error for each line that can't run on a real cluster.
-pub(super) fn unfit(lines: &[Line]) -> Vec<ScriptError> {
+pub(super) fn unsupported(lines: &[Line]) -> Vec<ScriptError> {
     let mut runs = false;
-    let mut complaints = Vec::new();
+    let mut errors = Vec::new();
     for line in lines {
-        if let Some(message) = why_unfit(line, runs) {
-            complaints.push(complaint(line, message));
+        if let Some(message) = why_unsupported(line, runs) {
+            errors.push(line_error(line, message));
         }
         runs = match &line.command {
             Command::Nodes(_) | Command::NodesFrom { .. } | Command::Seed(_) => false,
             command => runs || needs_cluster(command),
         };
     }
-    complaints
+    errors
 }
 
 /// An error located at the line's first non-blank character.
-pub(super) fn complaint(line: &Line, message: String) -> ScriptError {
+pub(super) fn line_error(line: &Line, message: String) -> ScriptError {
     let indent = line.source.chars().take_while(|next| next.is_whitespace()).count();
     let column = u32::try_from(indent + 1).unwrap_or(u32::MAX);
     ScriptError { line: line.line_number, column, message }
@@ -51,7 +51,7 @@ pub(super) fn needs_cluster(command: &Command) -> bool {
 }
 
 /// Why a line can't run, if it can't. `runs` is true if the cluster has already started.
-fn why_unfit(line: &Line, runs: bool) -> Option<String> {
+fn why_unsupported(line: &Line, runs: bool) -> Option<String> {
     let real = "a real cluster (--engine etcd)";
     match line.at {
         Some(At::Event(_)) => return Some(format!("{real} has no numbered events")),
@@ -89,7 +89,7 @@ fn why_unfit(line: &Line, runs: bool) -> Option<String> {
         }
         Command::Disk { .. } => Some(format!("all nodes of {real} have this machine's disk")),
         Command::Clock { .. } => Some(format!("all nodes of {real} have this machine's clock")),
-        Command::Type(_) => Some(format!("nobody types on {real}: give it as a here-document")),
+        Command::Type(_) => Some(format!("{real} takes no typed input: use a here-document")),
         Command::Step(_) => Some(format!("{real} cannot be stepped; `advance` waits")),
         Command::Disable(_) | Command::Enable(_) => {
             Some(format!("the rules of {real} cannot be left out"))
@@ -101,44 +101,44 @@ fn why_unfit(line: &Line, runs: bool) -> Option<String> {
             Some(format!("{real} takes its settings when it starts: write `nodes` below them"))
         }
         Command::Until { predicate, .. } | Command::Assert(predicate) => {
-            unseen(predicate).map(|why| format!("{why} on {real}"))
+            unobservable(predicate).map(|why| format!("{why} on {real}"))
         }
         _ => None,
     }
 }
 
 /// Describes the first part of a predicate that real etcd can't evaluate.
-fn unseen(predicate: &Predicate) -> Option<String> {
+fn unobservable(predicate: &Predicate) -> Option<String> {
     match predicate {
-        Predicate::Atom(atom) => unseen_atom(atom).map(|why| format!("`{atom}`: {why}")),
-        Predicate::Not(inner) => unseen(inner),
+        Predicate::Atom(atom) => unobservable_atom(atom).map(|why| format!("`{atom}`: {why}")),
+        Predicate::Not(inner) => unobservable(inner),
         Predicate::And(left, right) | Predicate::Or(left, right) => {
-            unseen(left).or_else(|| unseen(right))
+            unobservable(left).or_else(|| unobservable(right))
         }
         Predicate::SinceStart(_)
         | Predicate::For(..)
         | Predicate::While(..)
-        | Predicate::Then(..) => Some(format!("`{predicate}`: nobody watches every event")),
+        | Predicate::Then(..) => Some(format!("`{predicate}`: individual events aren't visible")),
     }
 }
 
-fn unseen_atom(atom: &Atom) -> Option<&'static str> {
+fn unobservable_atom(atom: &Atom) -> Option<&'static str> {
     match atom {
         Atom::Role { role: RoleName::Candidate | RoleName::PreCandidate, .. }
         | Atom::Number { quantity: Quantity::Candidates, .. } => {
-            Some("servers do not tell of their candidacies")
+            Some("servers don't report being candidates")
         }
         Atom::Number { quantity: Quantity::Log(_) | Quantity::Durable(_), .. } => {
-            Some("servers tell what is committed and applied only")
+            Some("servers report only commit and applied indexes")
         }
         Atom::Number { quantity: Quantity::Event, .. } => Some("there are no numbered events"),
         Atom::Cut(_) | Atom::Clogged(_) | Atom::Isolated(_) | Atom::Partitioned => {
             Some("links cannot be cut")
         }
-        Atom::Behind(_) => Some("servers tell what is committed and applied only"),
-        Atom::Slow(_) => Some("disks are as fast as they are"),
-        Atom::Call { .. } => Some("only the client knows how its calls stand"),
-        Atom::Violated(_) => Some("no checkers look on"),
+        Atom::Behind(_) => Some("servers report only commit and applied indexes"),
+        Atom::Slow(_) => Some("disks can't be slowed"),
+        Atom::Call { .. } => Some("the state of client calls isn't visible"),
+        Atom::Violated(_) => Some("the safety checkers don't run"),
         Atom::Modified => Some("its rules cannot be left out"),
         Atom::SnapshotSent(_)
         | Atom::SnapshotSaved
@@ -146,7 +146,7 @@ fn unseen_atom(atom: &Atom) -> Option<&'static str> {
         | Atom::WatchRefused
         | Atom::WatchCaughtUp
         | Atom::TxnSucceeded
-        | Atom::TxnRefused => Some("nobody watches every event"),
+        | Atom::TxnRefused => Some("individual events aren't visible"),
         Atom::Lock { .. }
         | Atom::Number {
             quantity: Quantity::Leases | Quantity::Alarms | Quantity::Size(_), ..
@@ -173,34 +173,34 @@ mod tests {
     use super::*;
     use script::parse_script;
 
-    fn complaints(script: &str) -> Vec<(u32, u32)> {
+    fn errors(script: &str) -> Vec<(u32, u32)> {
         let lines = parse_script(script).expect("the script is good");
-        unfit(&lines).iter().map(|error| (error.line, error.column)).collect()
+        unsupported(&lines).iter().map(|error| (error.line, error.column)).collect()
     }
 
     /// Proves: every command that a real cluster supports is accepted.
     #[test]
-    fn real_clusters_can_do_much() {
+    fn accepts_supported_commands() {
         let script = "nodes 5\nuntil leader and not quorum lost limit 5s\nassert leader is n1 or \
                       term >= 2\ncrash leader\nrestart\npause n2\nresume\ntransfer n3\nstart n6\n\
                       nodes 3 from new\netcdctl put a b &\njobs\nkill %1\nexport A=b\nstatus\nadvance 1s\n\
                       assert key a = b on all nodes and down = 0 and revision n1 >= 2\n# end\n";
-        assert_eq!(complaints(script), []);
+        assert_eq!(errors(script), []);
     }
 
     /// Proves: all unsupported lines are reported together, with line and column.
     #[test]
-    fn every_unfit_line_is_told() {
+    fn reports_every_unsupported_line() {
         let script = "until leader\n  cut n1 n2\nheal\nloss n1 -> n2 5%\ndrop m1\nclock n1 2x\n\
                       step\ntear n1\ndisable majority\n@12 crash n1\nnodes 1 from n3\n";
         let expected =
             [2, 3, 4, 5, 6, 7, 8, 9, 10, 11].map(|line| (line, if line == 2 { 3 } else { 1 }));
-        assert_eq!(complaints(script), expected);
+        assert_eq!(errors(script), expected);
     }
 
     /// Proves: predicates that real etcd can't evaluate are rejected, even when nested.
     #[test]
-    fn unseen_predicates_are_told() {
+    fn rejects_unobservable_predicates() {
         for predicate in [
             "role n1 = candidate",
             "log n1 >= 3",
@@ -212,16 +212,16 @@ mod tests {
             "leader since start",
         ] {
             let script = format!("assert {predicate}\n");
-            assert_eq!(complaints(&script), [(1, 1)], "{predicate}");
+            assert_eq!(errors(&script), [(1, 1)], "{predicate}");
         }
     }
 
     /// Proves: settings must come before the cluster starts.
     #[test]
-    fn settings_stand_before_their_cluster() {
-        assert_eq!(complaints("set heartbeat 50ms\nuntil leader\n"), []);
-        assert_eq!(complaints("until leader\nset heartbeat 50ms\n"), [(2, 1)]);
-        assert_eq!(complaints("nodes 5\nset snapshot-count 10\nuntil leader\n"), []);
-        assert_eq!(complaints("set latency 40ms\n"), [(1, 1)]);
+    fn rejects_settings_after_cluster_start() {
+        assert_eq!(errors("set heartbeat 50ms\nuntil leader\n"), []);
+        assert_eq!(errors("until leader\nset heartbeat 50ms\n"), [(2, 1)]);
+        assert_eq!(errors("nodes 5\nset snapshot-count 10\nuntil leader\n"), []);
+        assert_eq!(errors("set latency 40ms\n"), [(1, 1)]);
     }
 }

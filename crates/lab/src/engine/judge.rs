@@ -8,21 +8,21 @@ use sim::Condition;
 use sim::member::raft_core::NodeId;
 
 use super::ask;
-use super::cluster::{Cluster, Look};
+use super::cluster::{Cluster, Poll};
 
 /// Whether the predicate holds now.
 pub(super) fn holds(predicate: &Predicate, cluster: &mut Cluster) -> bool {
-    let look = cluster.look();
-    Scene { cluster, look: &look }.holds(predicate)
+    let poll = cluster.poll();
+    Evaluator { cluster, poll: &poll }.holds(predicate)
 }
 
 /// The cluster, and the result of one poll.
-struct Scene<'a> {
+struct Evaluator<'a> {
     cluster: &'a mut Cluster,
-    look: &'a Look,
+    poll: &'a Poll,
 }
 
-impl Scene<'_> {
+impl Evaluator<'_> {
     fn holds(&mut self, predicate: &Predicate) -> bool {
         match predicate {
             Predicate::Atom(atom) => self.atom_holds(atom),
@@ -50,7 +50,7 @@ impl Scene<'_> {
                 measured.is_some_and(|found| comparison.holds(&found, number))
             }
             Atom::Time { comparison, time } => {
-                let micros = self.cluster.began.elapsed().as_micros();
+                let micros = self.cluster.started_at.elapsed().as_micros();
                 comparison.holds(&micros, &u128::from(time.0))
             }
             Atom::Key { key, value, place } => self.key_holds(key, value, *place),
@@ -60,7 +60,7 @@ impl Scene<'_> {
             Atom::Voter(node) => self.is_member(*node, false),
             Atom::Learner(node) => self.is_member(*node, true),
             Atom::Agreed => self.agreed(),
-            Atom::QuorumLost => !self.look.has_quorum(self.cluster),
+            Atom::QuorumLost => !self.poll.has_quorum(self.cluster),
             Atom::Call { .. }
             | Atom::Cut(_)
             | Atom::Clogged(_)
@@ -82,7 +82,7 @@ impl Scene<'_> {
     }
 
     fn leader(&mut self) -> Option<NodeId> {
-        self.look.leader(self.cluster)
+        self.poll.leader(self.cluster)
     }
 
     /// Resolves a reference such as `leader` to a node ID, if there is such a node now.
@@ -90,7 +90,7 @@ impl Scene<'_> {
         match node {
             NodeRef::Node(id) => (1..=self.cluster.count()).contains(&id.0).then_some(id),
             NodeRef::Leader => self.leader(),
-            NodeRef::Follower => self.look.follower(self.cluster),
+            NodeRef::Follower => self.poll.follower(self.cluster),
         }
     }
 
@@ -100,12 +100,12 @@ impl Scene<'_> {
 
     fn is_member(&mut self, node: NodeRef, learner: bool) -> bool {
         let Some(id) = self.resolve(node) else { return false };
-        self.look.members.iter().any(|(member, row)| *member == id && row.learner == learner)
+        self.poll.members.iter().any(|(member, row)| *member == id && row.learner == learner)
     }
 
     fn role_holds(&mut self, node: NodeRef, is: Equality, role: RoleName) -> bool {
         let Some(id) = self.resolve(node) else { return false };
-        let Some(status) = self.look.status(id) else { return false };
+        let Some(status) = self.poll.status(id) else { return false };
         let found = match status.leader {
             leader if leader == status.id => Some(RoleName::Leader),
             // A node without a leader may be a follower or a candidate: its status doesn't say.
@@ -128,28 +128,28 @@ impl Scene<'_> {
             }
             Quantity::Commit(node) => {
                 let id = self.resolve(node)?;
-                self.look.status(id).map(|status| status.commit)
+                self.poll.status(id).map(|status| status.commit)
             }
             Quantity::Applied(node) => {
                 let id = self.resolve(node)?;
-                self.look.status(id).map(|status| status.applied)
+                self.poll.status(id).map(|status| status.applied)
             }
             Quantity::Revision(node) => {
                 let id = self.resolve(node)?;
-                self.look.status(id).map(|status| status.revision)
+                self.poll.status(id).map(|status| status.revision)
             }
             Quantity::Leaders => {
-                let statuses = self.look.statuses.iter();
+                let statuses = self.poll.statuses.iter();
                 count(statuses.filter(|(_, status)| status.leader == status.id).count())
             }
             Quantity::Down => {
-                let nodes: Vec<NodeId> = self.places();
+                let nodes: Vec<NodeId> = self.members();
                 let down = |id: &&NodeId| self.cluster.condition(**id) == Condition::Crashed;
                 count(nodes.iter().filter(down).count())
             }
-            Quantity::Nodes => count(self.places().len()),
+            Quantity::Nodes => count(self.members().len()),
             Quantity::Voters => {
-                count(self.look.members.iter().filter(|(_, row)| !row.learner).count())
+                count(self.poll.members.iter().filter(|(_, row)| !row.learner).count())
             }
             Quantity::Log(_)
             | Quantity::Durable(_)
@@ -162,11 +162,11 @@ impl Scene<'_> {
     }
 
     /// The current members, or all nodes if none answered.
-    fn places(&self) -> Vec<NodeId> {
-        if self.look.members.is_empty() {
+    fn members(&self) -> Vec<NodeId> {
+        if self.poll.members.is_empty() {
             return self.cluster.all().collect();
         }
-        self.look.members.iter().map(|(node, _)| *node).collect()
+        self.poll.members.iter().map(|(node, _)| *node).collect()
     }
 
     fn key_holds(&mut self, key: &str, state: &KeyState, place: Place) -> bool {
@@ -175,10 +175,10 @@ impl Scene<'_> {
                 self.resolve(node).is_some_and(|id| self.key_holds_on(key, state, id))
             }
             Place::AllNodes => {
-                self.places().into_iter().all(|id| self.key_holds_on(key, state, id))
+                self.members().into_iter().all(|id| self.key_holds_on(key, state, id))
             }
             Place::AtLeast(least) => {
-                let nodes = self.places().into_iter();
+                let nodes = self.members().into_iter();
                 nodes.filter(|id| self.key_holds_on(key, state, *id)).count() >= usize::from(least)
             }
         }
@@ -196,8 +196,8 @@ impl Scene<'_> {
     /// Whether all members are up, have applied every committed entry, and have equal stores.
     fn agreed(&mut self) -> bool {
         let (mut ends, mut hashes) = (Vec::new(), Vec::new());
-        for id in self.places() {
-            let Some(status) = self.look.status(id) else { return false };
+        for id in self.members() {
+            let Some(status) = self.poll.status(id) else { return false };
             if status.applied != status.commit {
                 return false;
             }

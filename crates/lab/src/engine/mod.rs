@@ -39,7 +39,7 @@ mod settings;
 #[cfg(unix)]
 mod tables;
 #[cfg(unix)]
-mod warden;
+mod watchdog;
 
 use std::io::{self, Write};
 
@@ -50,7 +50,7 @@ use script::{Line, parse_script};
 use crate::run::{EXIT_BAD_SCRIPT, RunOptions, read_script, script_name};
 
 #[cfg(unix)]
-pub use warden::stand_guard;
+pub use watchdog::stand_guard;
 
 /// Runs a script on a real cluster and returns the exit status of `lab run`.
 ///
@@ -77,14 +77,14 @@ pub fn run_on_etcd(
             return Ok(EXIT_BAD_SCRIPT);
         }
     };
-    let mut unfit = fit::unfit(&lines);
+    let mut unsupported = fit::unsupported(&lines);
     #[cfg(unix)]
-    unfit.extend(ahead::outside(&lines, options.nodes));
-    unfit.sort_by_key(|complaint| complaint.line);
-    for complaint in &unfit {
-        writeln!(err, "{name}:{complaint}")?;
+    unsupported.extend(ahead::outside(&lines, options.nodes));
+    unsupported.sort_by_key(|error| error.line);
+    for error in &unsupported {
+        writeln!(err, "{name}:{error}")?;
     }
-    if !unfit.is_empty() {
+    if !unsupported.is_empty() {
         return Ok(EXIT_BAD_SCRIPT);
     }
     run_lines(options, &lines, out, err)
@@ -119,7 +119,7 @@ fn needs_etcdutl(line: &Line) -> bool {
 fn run_lines(_: &RunOptions, _: &[Line], _: &mut dyn Write, err: &mut dyn Write) -> io::Result<u8> {
     writeln!(
         err,
-        "lab: --engine etcd is not on this system: it pauses and kills processes by Unix signals"
+        "lab: --engine etcd isn't available on this system: it needs Unix signals to pause nodes"
     )?;
     Ok(EXIT_BAD_SCRIPT)
 }

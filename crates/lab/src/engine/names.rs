@@ -17,7 +17,7 @@ pub(super) struct Addresses {
 
 /// Whether a port serves clients or peers.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Door {
+enum PortKind {
     Client,
     Peer,
 }
@@ -38,29 +38,29 @@ impl Addresses {
         let start = u16::try_from(salt % u32::from(blocks)).ok()?;
         (start..blocks).chain(0..start).find_map(|block| {
             let first = FIRST_PORT + block * PORTS;
-            let claim = listen(first)?;
+            let reservation = listen(first)?;
             let ports: Vec<u16> = (first + 1..first + PORTS).collect();
             let held: Option<Vec<TcpListener>> = ports.iter().copied().map(listen).collect();
             held?;
             let pairs = ports.chunks_exact(2);
             let ports = pairs.filter_map(|pair| Some((*pair.first()?, *pair.get(1)?))).collect();
-            Some((Addresses { ports }, claim))
+            Some((Addresses { ports }, reservation))
         })
     }
 
-    fn port(&self, node: NodeId, door: Door) -> u16 {
+    fn port(&self, node: NodeId, kind: PortKind) -> u16 {
         let pair = self.ports.get(usize::from(node.0).wrapping_sub(1)).copied().unwrap_or_default();
-        if door == Door::Client { pair.0 } else { pair.1 }
+        if kind == PortKind::Client { pair.0 } else { pair.1 }
     }
 
     /// A node's client port.
     pub(super) fn client_port(&self, node: NodeId) -> u16 {
-        self.port(node, Door::Client)
+        self.port(node, PortKind::Client)
     }
 
     /// A node's address for `--endpoints`.
     pub(super) fn endpoint(&self, node: NodeId) -> String {
-        format!("127.0.0.1:{}", self.port(node, Door::Client))
+        format!("127.0.0.1:{}", self.port(node, PortKind::Client))
     }
 
     /// A node's client URL.
@@ -70,15 +70,15 @@ impl Addresses {
 
     /// A node's peer URL.
     pub(super) fn peer_url(&self, node: NodeId) -> String {
-        format!("http://127.0.0.1:{}", self.port(node, Door::Peer))
+        format!("http://127.0.0.1:{}", self.port(node, PortKind::Peer))
     }
 
     /// Replaces loopback addresses with node names in a program's output.
     pub(super) fn to_lab(&self, text: &str) -> String {
         let mut named = text.to_owned();
         for (number, (client, peer)) in (1..).zip(&self.ports) {
-            for (port, door) in [(client, 2379), (peer, 2380)] {
-                named = named.replace(&format!("127.0.0.1:{port}"), &format!("n{number}:{door}"));
+            for (port, kind) in [(client, 2379), (peer, 2380)] {
+                named = named.replace(&format!("127.0.0.1:{port}"), &format!("n{number}:{kind}"));
             }
         }
         named
@@ -124,15 +124,15 @@ mod tests {
     #[test]
     fn runs_do_not_share_ports() {
         let salt = std::process::id();
-        let (one, claim) = Addresses::free(salt).expect("there are some");
-        let (other, _claim) = Addresses::free(salt).expect("there are more");
+        let (one, reservation) = Addresses::free(salt).expect("there are some");
+        let (other, _reservation) = Addresses::free(salt).expect("there are more");
         let all = |addresses: &Addresses| -> Vec<u16> {
             addresses.ports.iter().flat_map(|(client, peer)| [*client, *peer]).collect()
         };
         let ports: BTreeSet<u16> = all(&one).into_iter().chain(all(&other)).collect();
         assert_eq!(ports.len(), 28);
         assert!(all(&one).iter().all(|port| TcpListener::bind(("127.0.0.1", *port)).is_ok()));
-        drop(claim);
+        drop(reservation);
     }
 
     /// Proves: the client library's warnings are removed, and etcdctl's own errors are kept.

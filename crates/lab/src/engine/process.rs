@@ -10,10 +10,10 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::warden::Warden;
+use super::watchdog::Watchdog;
 
 /// Interval between checks for a process's exit.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Builds a command without the etcd and proxy variables that could redirect it to another server.
 pub(super) fn command(program: &Path) -> Command {
@@ -31,7 +31,7 @@ pub(super) fn command(program: &Path) -> Command {
 #[derive(Debug)]
 pub(super) struct Process {
     child: Child,
-    warden: Rc<RefCell<Warden>>,
+    watchdog: Rc<RefCell<Watchdog>>,
     /// Exit status, once the process has been reaped.
     ended: Option<ExitStatus>,
 }
@@ -40,11 +40,11 @@ impl Process {
     /// Starts the process in its own process group, so that Ctrl-C reaches only `lab`.
     pub(super) fn start(
         command: &mut Command,
-        warden: &Rc<RefCell<Warden>>,
+        watchdog: &Rc<RefCell<Watchdog>>,
     ) -> io::Result<Process> {
         let child = command.process_group(0).spawn()?;
-        let process = Process { child, warden: Rc::clone(warden), ended: None };
-        process.warden.borrow_mut().watch(process.child.id())?;
+        let process = Process { child, watchdog: Rc::clone(watchdog), ended: None };
+        process.watchdog.borrow_mut().watch(process.child.id())?;
         Ok(process)
     }
 
@@ -67,7 +67,7 @@ impl Process {
             && let Some(status) = self.child.try_wait()?
         {
             self.ended = Some(status);
-            self.warden.borrow_mut().forget(self.child.id())?;
+            self.watchdog.borrow_mut().forget(self.child.id())?;
         }
         Ok(self.ended)
     }
@@ -80,7 +80,7 @@ impl Process {
             if ended.is_some() || Instant::now() >= end {
                 return Ok(ended);
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 

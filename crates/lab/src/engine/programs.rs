@@ -21,7 +21,7 @@ pub(super) struct Programs {
     /// The closest release that the lab simulates.
     pub(super) release: Release,
     /// Whether `etcdctl` is version 3.5.1, which parses every line exactly as the lab does.
-    pub(super) is_followed: bool,
+    pub(super) has_same_parser: bool,
 }
 
 /// Why no usable etcd was found.
@@ -51,11 +51,11 @@ pub(super) fn find(path: Option<&OsStr>) -> Result<Programs, Missing> {
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     let version = version_in(&text).ok_or_else(does_not_run)?.to_owned();
     let client = command(&etcdctl).arg("version").stdin(Stdio::null()).output();
-    let is_followed =
+    let has_same_parser =
         client.is_ok_and(|output| output.stdout.starts_with(b"etcdctl version: 3.5.1\n"));
     let line = version.rsplit_once('.').map_or("", |(line, _)| line);
     let release = Release::named(&version).or_else(|| Release::named(line)).unwrap_or_default();
-    Ok(Programs { etcd, etcdctl, etcdutl, version, release, is_followed })
+    Ok(Programs { etcd, etcdctl, etcdutl, version, release, has_same_parser })
 }
 
 fn program(name: &str, path: Option<&OsStr>) -> Result<PathBuf, Missing> {
@@ -80,7 +80,7 @@ mod tests {
 
     /// Proves: without etcd the error says what is missing and how to get it.
     #[test]
-    fn tells_what_is_missing() {
+    fn explains_how_to_install_etcd() {
         let error = find(Some(OsStr::new("/nowhere:/neither"))).expect_err("nothing is there");
         let text = error.to_string();
         assert!(text.contains("etcd is not there"), "{text}");

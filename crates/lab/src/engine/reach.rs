@@ -38,7 +38,7 @@ pub(super) struct Bounds<'a> {
 pub(super) struct Admitted {
     pub(super) words: Vec<String>,
     pub(super) variables: Vec<(String, String)>,
-    /// The program that [`NOWHERE`] stands for.
+    /// The program that [`MISSING_PROGRAM`] stands for.
     pub(super) missing: Option<String>,
     /// The usage error that etcdctl 3.5.1 would print without contacting a server, if any.
     pub(super) refusal: Option<UsageError>,
@@ -67,7 +67,7 @@ pub(super) enum Outside {
 
 /// Placeholder for a program that a script must not start. It exceeds the 255-byte limit on file
 /// names, so etcdctl always reports it as not found.
-pub(super) const NOWHERE: &str = match std::str::from_utf8(&[b'x'; 256]) {
+pub(super) const MISSING_PROGRAM: &str = match std::str::from_utf8(&[b'x'; 256]) {
     Ok(name) => name,
     Err(_) => "",
 };
@@ -115,7 +115,7 @@ impl Bounds<'_> {
         let mut admitted = match &reading {
             Ok(reading) => self.rewrite(reading, words, variables, input)?,
             Err(error) => {
-                self.look_through(words)?;
+                self.check_unparsed(words)?;
                 let refusal = Some(error.clone());
                 Admitted { words: words.to_vec(), refusal, ..Admitted::default() }
             }
@@ -152,7 +152,7 @@ impl Bounds<'_> {
 
     /// Checks a line that etcdctl can't parse. It won't connect anywhere, but still must not name
     /// another server.
-    fn look_through(&self, words: &[String]) -> Result<(), Outside> {
+    fn check_unparsed(&self, words: &[String]) -> Result<(), Outside> {
         for (place, word) in words.iter().enumerate().filter(|(_, word)| word.starts_with('-')) {
             let (name, value) = match word.split_once('=') {
                 Some((name, value)) => (name, Some(value)),
@@ -230,9 +230,9 @@ impl Bounds<'_> {
             }
             ("watch", _) => {
                 check_watch(reading, input)?;
-                let is_behind =
+                let is_after_dashes =
                     |place: &usize| reading.dashes.is_some_and(|dashes| *place > dashes);
-                return Ok((Vec::new(), places.iter().copied().filter(is_behind).collect()));
+                return Ok((Vec::new(), places.iter().copied().filter(is_after_dashes).collect()));
             }
             (command, _) => check_version_two(command, reading, &arguments)?,
         }
@@ -257,7 +257,7 @@ impl Bounds<'_> {
             return Ok(real);
         }
         if !PROGRAMS.contains(&program.as_str()) {
-            real = vec![NOWHERE.to_owned()];
+            real = vec![MISSING_PROGRAM.to_owned()];
             admitted.missing = Some(program.clone());
         }
         real.extend_from_slice(words);
@@ -571,7 +571,7 @@ mod tests {
         }
         for line in ["lock d touch x", "lock d /bin/touch x", "watch a -- ./touch x"] {
             let admitted = admit(line).expect(line);
-            assert!(admitted.words.iter().any(|word| word == NOWHERE), "{line}");
+            assert!(admitted.words.iter().any(|word| word == MISSING_PROGRAM), "{line}");
             assert!(admitted.missing.is_some_and(|program| program.ends_with("touch")), "{line}");
             assert!(!admitted.words.iter().any(|word| word.ends_with("touch")), "{line}");
         }
@@ -624,7 +624,7 @@ mod tests {
 
     /// Proves: lines with usage errors are passed to etcdctl, and marked as such.
     #[test]
-    fn refusals_of_etcdctl_are_known() {
+    fn marks_usage_errors() {
         for line in [
             "get",
             "get a --nosuch",

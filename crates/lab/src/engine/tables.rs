@@ -52,7 +52,7 @@ fn table(lines: &[&str]) -> Option<String> {
             Some(row) => {
                 for (cell, width) in row.iter().zip(&widths) {
                     drawn += &match is_heading {
-                        true => format!("{side} {} ", middle(cell, *width)),
+                        true => format!("{side} {} ", centre(cell, *width)),
                         false => format!("{side} {cell:>width$} "),
                     };
                 }
@@ -73,7 +73,7 @@ fn cells(line: &str) -> Option<Vec<&str>> {
 }
 
 /// Centres a cell. Any odd space goes on the right.
-fn middle(cell: &str, width: usize) -> String {
+fn centre(cell: &str, width: usize) -> String {
     let gap = width.saturating_sub(cell.chars().count());
     format!("{}{cell}{}", " ".repeat(gap / 2), " ".repeat(gap - gap / 2))
 }
@@ -120,7 +120,7 @@ before\n\
 
     /// Proves: text that isn't a table is unchanged.
     #[test]
-    fn other_text_stays() {
+    fn leaves_other_text_unchanged() {
         for text in ["", "a | b\n", "a|b", "| a |\n| b | c |\n", "+-\n", "|\n"] {
             assert_eq!(redraw(text), text);
         }

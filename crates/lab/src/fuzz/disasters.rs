@@ -10,7 +10,7 @@ use super::mix::{Dice, member};
 const STREAM: u64 = 0x646f_6f6d;
 
 /// An etcdctl command prefix with client certificate flags.
-const SHOWN: &str = "etcdctl --cacert=ca.crt --cert=client.crt --key=client.key ";
+const WITH_CERTIFICATE: &str = "etcdctl --cacert=ca.crt --cert=client.crt --key=client.key ";
 
 /// File name used for every backup in a run.
 pub(super) const BACKUP: &str = "backup.db";
@@ -64,16 +64,20 @@ impl Disasters {
         if !self.destroys || !self.dice.one_in(3) {
             return None;
         }
-        self.replaces(removed, cluster).or_else(|| {
+        self.next_replacement_step(removed, cluster).or_else(|| {
             let node = cluster.node(target);
             let is_there = node.starts() > 0 && !node.has_parted() && !node.is_destroyed();
-            let may_go = is_there && self.survive_without(target, removed, cluster);
-            may_go.then(|| format!("destroy {target}"))
+            let can_remove = is_there && self.quorum_survives_without(target, removed, cluster);
+            can_remove.then(|| format!("destroy {target}"))
         })
     }
 
     /// The next step in replacing a destroyed machine.
-    fn replaces(&mut self, removed: &mut Vec<NodeId>, cluster: &Cluster) -> Option<String> {
+    fn next_replacement_step(
+        &mut self,
+        removed: &mut Vec<NodeId>,
+        cluster: &Cluster,
+    ) -> Option<String> {
         if !has_lost_machines(cluster) {
             return None;
         }
@@ -87,13 +91,13 @@ impl Disasters {
             return Some(format!("start {}", node.id()));
         }
         let next = NodeId(cluster.node_count() + 1);
-        let lacks_one = cluster.members().count() < self.size && next.0 <= NODES_MAX;
-        lacks_one.then(|| member(&format!("add {next} --peer-urls=http://{next}:2380")))
+        let needs_member = cluster.members().count() < self.size && next.0 <= NODES_MAX;
+        needs_member.then(|| member(&format!("add {next} --peer-urls=http://{next}:2380")))
     }
 
     /// Whether every past voter set keeps a majority without this node. A restarted server may use
     /// an old set until it learns the latest one.
-    pub(super) fn survive_without(
+    pub(super) fn quorum_survives_without(
         &self,
         node: NodeId,
         removed: &[NodeId],
@@ -113,9 +117,9 @@ impl Disasters {
     }
 
     /// Adds certificate flags to most etcdctl lines, if this seed uses certificates.
-    pub(super) fn equip(&mut self, line: String) -> String {
+    pub(super) fn add_certificate(&mut self, line: String) -> String {
         if self.has_certificates && line.contains("etcdctl ") && !self.dice.one_in(4) {
-            return line.replacen("etcdctl ", SHOWN, 1);
+            return line.replacen("etcdctl ", WITH_CERTIFICATE, 1);
         }
         line
     }

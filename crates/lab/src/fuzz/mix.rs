@@ -150,7 +150,7 @@ impl Mix {
             });
             lines.push(call.unwrap_or_else(|| self.call()));
         }
-        lines.into_iter().map(|line| self.disasters.equip(line)).collect()
+        lines.into_iter().map(|line| self.disasters.add_certificate(line)).collect()
     }
 
     fn disaster(&mut self, cluster: &Cluster) -> Option<String> {
@@ -230,9 +230,9 @@ impl Mix {
 
     fn lines(&mut self, kind: Kind, cluster: &Cluster) -> Option<Vec<String>> {
         let line = match kind {
-            Kind::Crash => format!("crash {}", self.up(cluster)?),
-            Kind::CrashUnsynced => format!("crash {}", self.busy(cluster)?),
-            Kind::Tear => format!("tear {}", self.busy(cluster)?),
+            Kind::Crash => format!("crash {}", self.live_node(cluster)?),
+            Kind::CrashUnsynced => format!("crash {}", self.busiest_node(cluster)?),
+            Kind::Tear => format!("tear {}", self.busiest_node(cluster)?),
             Kind::Pause => {
                 let node = self.target(cluster);
                 let runs = cluster.node(node).condition() == Condition::Running;
@@ -262,7 +262,7 @@ impl Mix {
             Kind::DropMessage | Kind::DelayMessage | Kind::CopyMessage => {
                 return self.one_message(kind, cluster).map(|line| vec![line]);
             }
-            Kind::Members => self.change_of_members(cluster)?,
+            Kind::Members => self.membership_change(cluster)?,
             Kind::CutOneWay
             | Kind::CutBoth
             | Kind::Clog
@@ -275,7 +275,7 @@ impl Mix {
     }
 
     /// Picks one of the membership changes that are possible now.
-    fn change_of_members(&mut self, cluster: &Cluster) -> Option<String> {
+    fn membership_change(&mut self, cluster: &Cluster) -> Option<String> {
         let config = cluster.configuration();
         let mut lines = Vec::new();
         let next = NodeId(cluster.node_count() + 1);
@@ -293,11 +293,11 @@ impl Mix {
         let asked = self.removed.iter().filter(|node| config.voters.contains(**node));
         let sure = config.voters.len() - asked.count();
         let again = self.removed.contains(&node);
-        let may_go = match has_lost_machines(cluster) {
-            true => self.disasters.survive_without(node, &self.removed, cluster),
+        let can_remove = match has_lost_machines(cluster) {
+            true => self.disasters.quorum_survives_without(node, &self.removed, cluster),
             false => sure > 2,
         };
-        if again || config.is_learner(node) || may_go {
+        if again || config.is_learner(node) || can_remove {
             lines.push(member(&format!("remove ${node}")));
         }
         if lines.is_empty() {
@@ -340,17 +340,17 @@ impl Mix {
     }
 
     /// Picks a node, unless it has crashed.
-    fn up(&mut self, cluster: &Cluster) -> Option<NodeId> {
+    fn live_node(&mut self, cluster: &Cluster) -> Option<NodeId> {
         let node = self.target(cluster);
         (!cluster.node(node).is_crashed()).then_some(node)
     }
 
     /// Picks the node with the most unsynced writes, or any live node if there are none.
-    fn busy(&mut self, cluster: &Cluster) -> Option<NodeId> {
-        let under_way = |node: &sim::Node| node.disk().writes_under_way();
-        let up = cluster.nodes().filter(|node| !node.is_crashed() && under_way(node) > 0);
-        let busiest = up.max_by_key(|node| under_way(node)).map(sim::Node::id);
-        busiest.or_else(|| self.up(cluster))
+    fn busiest_node(&mut self, cluster: &Cluster) -> Option<NodeId> {
+        let unsynced = |node: &sim::Node| node.disk().writes_under_way();
+        let live_node = cluster.nodes().filter(|node| !node.is_crashed() && unsynced(node) > 0);
+        let busiest = live_node.max_by_key(|node| unsynced(node)).map(sim::Node::id);
+        busiest.or_else(|| self.live_node(cluster))
     }
 
     /// Splits the members into this many non-empty groups.
@@ -438,7 +438,7 @@ impl Mix {
             }
             _ => format!("--endpoints={} ", self.node()),
         };
-        let patience =
+        let timeout =
             self.dice.pick(&["", "", "--command-timeout=300ms ", "--command-timeout=2s "]);
         let what = match self.dice.below(20) {
             0..=7 => {
@@ -456,7 +456,7 @@ impl Mix {
             18 => format!("del {key} --prev-kv"),
             _ => format!("del {key}"),
         };
-        format!("client {client} etcdctl {endpoints}{patience}{what}")
+        format!("client {client} etcdctl {endpoints}{timeout}{what}")
     }
 }
 

@@ -29,7 +29,7 @@ pub use self::recording::Broken;
 pub use self::tally::{Strike, Tally};
 
 use self::recording::Verdict;
-use self::run::{Ran, run};
+use self::run::{SeedResult, run};
 use histories::keys::Searched;
 
 /// Options of `lab fuzz`.
@@ -80,15 +80,15 @@ impl Campaign {
         self.tally.never(self.nodes_max)
     }
 
-    fn add(&mut self, ran: &Ran) {
+    fn add(&mut self, result: &SeedResult) {
         self.runs += 1;
-        self.events += ran.events;
-        self.fingerprint = self.fingerprint.wrapping_add(ran.trace_hash);
-        self.calls += ran.calls;
-        self.searched.decided += ran.searched.decided;
-        self.searched.undecided += ran.searched.undecided;
-        self.nodes_max = self.nodes_max.max(ran.nodes);
-        self.tally.merge(&ran.tally);
+        self.events += result.events;
+        self.fingerprint = self.fingerprint.wrapping_add(result.trace_hash);
+        self.calls += result.calls;
+        self.searched.decided += result.searched.decided;
+        self.searched.undecided += result.searched.undecided;
+        self.nodes_max = self.nodes_max.max(result.nodes);
+        self.tally.merge(&result.tally);
     }
 }
 
@@ -107,12 +107,12 @@ pub struct Failure {
     pub lines: (u64, u64),
 }
 
-/// Runs the seeds in order until one fails. Calls `progress` for each seed that passes.
-pub fn campaign(options: &FuzzOptions, progress: &(dyn Fn(u64) + Sync)) -> Campaign {
+/// Runs the seeds in order until one fails.
+pub fn campaign(options: &FuzzOptions) -> Campaign {
     let next = AtomicU64::new(options.first);
     // After a failure, higher seeds are skipped.
     let last = AtomicU64::new(options.last);
-    let runs: Mutex<(Campaign, Option<(u64, Ran)>)> = Mutex::default();
+    let runs: Mutex<(Campaign, Option<(u64, SeedResult)>)> = Mutex::default();
     std::thread::scope(|scope| {
         for _ in 0..options.jobs.max(1) {
             scope.spawn(|| {
@@ -122,24 +122,22 @@ pub fn campaign(options: &FuzzOptions, progress: &(dyn Fn(u64) + Sync)) -> Campa
                     if seed > last.load(Ordering::Relaxed) || is_late && seed > options.first {
                         return;
                     }
-                    let ran = run(seed, options);
+                    let result = run(seed, options);
                     let Ok(mut runs) = runs.lock() else { return };
-                    runs.0.add(&ran);
+                    runs.0.add(&result);
                     let is_first = runs.1.as_ref().is_none_or(|(other, _)| seed < *other);
-                    if ran.verdict.is_none() {
-                        progress(seed);
-                    } else if is_first {
+                    if result.verdict.is_some() && is_first {
                         last.fetch_min(seed, Ordering::Relaxed);
-                        runs.1 = Some((seed, ran));
+                        runs.1 = Some((seed, result));
                     }
                 }
             });
         }
     });
     let (mut campaign, failed) = runs.into_inner().unwrap_or_default();
-    campaign.failure = failed.and_then(|(seed, ran)| {
-        let verdict = ran.verdict.clone()?;
-        Some(shrunk(seed, &ran, verdict, options))
+    campaign.failure = failed.and_then(|(seed, result)| {
+        let verdict = result.verdict.clone()?;
+        Some(shrunk(seed, &result, verdict, options))
     });
     campaign
 }
@@ -165,12 +163,12 @@ pub fn print_scripts(options: &FuzzOptions, out: &mut dyn Write) -> io::Result<u
 }
 
 /// Shrinks a seed's failing script as far as possible.
-fn shrunk(seed: u64, ran: &Ran, verdict: Verdict, options: &FuzzOptions) -> Failure {
-    let drawn = ran.recording.lines.len() as u64;
+fn shrunk(seed: u64, result: &SeedResult, verdict: Verdict, options: &FuzzOptions) -> Failure {
+    let drawn = result.recording.lines.len() as u64;
     let (recording, verdict) =
-        match shrink::shrink(&ran.recording, &verdict.broken, options.shrink_tries) {
+        match shrink::shrink(&result.recording, &verdict.broken, options.shrink_tries) {
             Some(shrunk) => (shrunk.recording, shrunk.verdict),
-            None => (ran.recording.clone(), verdict),
+            None => (result.recording.clone(), verdict),
         };
     let Verdict { broken, explanation, more } = verdict;
     let more: String = more.iter().map(|line| format!("{line}\n")).collect();
@@ -190,7 +188,7 @@ const EXIT_BROKEN: u8 = 3;
 /// # Errors
 /// If `out` cannot be written to.
 pub fn fuzz(options: &FuzzOptions, out: &mut dyn Write) -> io::Result<u8> {
-    let campaign = campaign(options, &|_| {});
+    let campaign = campaign(options);
     let Campaign { runs, events, fingerprint, calls, searched, tally, .. } = &campaign;
     if let Some(failure) = &campaign.failure {
         let Failure { seed, broken, explanation, script, lines: (left, drawn) } = failure;

@@ -54,7 +54,7 @@ pub(super) const SETTLED_WITHIN: u64 = 5;
 /// Election timeouts allowed for all stores to converge after the last write.
 pub(super) const AGREED_WITHIN: u64 = 10;
 /// Slightly longer than the timeout of membership commands in `mix.rs`.
-const PATIENCE_MICROS: u64 = 2_500_000;
+const MEMBER_CHANGE_WAIT_MICROS: u64 = 2_500_000;
 /// How long a shrunk script waits for a safety violation after its last line.
 const VIOLATION_WITHIN_MICROS: u64 = 10_000_000;
 
@@ -83,7 +83,7 @@ impl Recording {
                 // which the cluster may need for a quorum.
                 let starts = self.starts();
                 if !starts.is_empty() {
-                    lines.push(format!("advance {}", within(PATIENCE_MICROS)));
+                    lines.push(format!("advance {}", within(MEMBER_CHANGE_WAIT_MICROS)));
                     lines.extend(starts.clone());
                 }
                 lines.extend([
@@ -170,10 +170,10 @@ impl Recording {
     }
 
     /// The line that resets a setting to its initial value in this run.
-    fn setting(&self, name: &str, usual: &str) -> String {
+    fn setting(&self, name: &str, default: &str) -> String {
         let prefix = format!("set {name} ");
         let own = self.opening.iter().find(|line| line.starts_with(&prefix));
-        own.cloned().unwrap_or_else(|| prefix + usual)
+        own.cloned().unwrap_or_else(|| prefix + default)
     }
 }
 

@@ -70,8 +70,8 @@ fn lines(store: &Store, nodes: u8) -> Vec<String> {
     let found = store.range(&RangeRequest::all()).map_or_else(|_| Vec::new(), |found| found.kvs);
     let revision = store.revision();
     // Leases can expire in the restored cluster too, which deletes their keys.
-    let may_go = |kv: &KeyValue| kv.lease != LeaseId::NONE;
-    let is_exactly = if found.iter().any(may_go) { ">=" } else { "=" };
+    let may_expire = |kv: &KeyValue| kv.lease != LeaseId::NONE;
+    let is_exactly = if found.iter().any(may_expire) { ">=" } else { "=" };
     let mut lines = vec![
         format!(
             "etcdutl snapshot restore {BACKUP} --data-dir {DIRECTORY} --name n1 --initial-cluster {} \
@@ -86,7 +86,7 @@ fn lines(store: &Store, nodes: u8) -> Vec<String> {
     for key in KEYS {
         match found.iter().find(|kv| kv.key.as_slice() == key.as_bytes()) {
             None => lines.push(format!("assert key {key} missing on all nodes")),
-            Some(kv) if may_go(kv) => {}
+            Some(kv) if may_expire(kv) => {}
             Some(kv) => {
                 let value = String::from_utf8_lossy(kv.value.as_slice());
                 lines.push(format!("assert key {key} = {value} on all nodes"));
@@ -106,7 +106,7 @@ mod tests {
     /// Proves: wrong keys in a restored cluster are detected, also on replay. Writes after the
     /// backup don't cause a false alarm.
     #[test]
-    fn other_keys_are_noticed() {
+    fn detects_wrong_restored_keys() {
         let script = "nodes 3\nuntil leader\netcdctl put x 1\n\
                       etcdctl --endpoints=n2 snapshot save backup.db\netcdctl put y 2\n";
         let session = replay(script);

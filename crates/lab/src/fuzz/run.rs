@@ -5,7 +5,7 @@ use sim::Event;
 use super::mix::Mix;
 use super::recording::{Ending, Recording, Timed, Verdict, finish, judge};
 use super::restore;
-use super::tally::{Strike, Watch};
+use super::tally::{Observer, Strike};
 use super::{FuzzOptions, Tally};
 use histories::keys::Searched;
 use lab_core::session::{Opening, Session, Traced};
@@ -15,7 +15,7 @@ use sim::member::Micros;
 const SEARCH_BUDGET: u64 = 5_000;
 
 /// Results of one seed.
-pub(super) struct Ran {
+pub(super) struct SeedResult {
     pub(super) tally: Tally,
     pub(super) events: u64,
     pub(super) calls: u64,
@@ -27,7 +27,7 @@ pub(super) struct Ran {
 }
 
 /// Runs one seed.
-pub(super) fn run(seed: u64, options: &FuzzOptions) -> Ran {
+pub(super) fn run(seed: u64, options: &FuzzOptions) -> SeedResult {
     let mix = Mix::new(seed, options.nodes, &options.disabled);
     let mut driver = Driver::new(mix);
     driver.safety(options.steps);
@@ -38,7 +38,7 @@ pub(super) fn run(seed: u64, options: &FuzzOptions) -> Ran {
 struct Driver {
     session: Session,
     mix: Mix,
-    watch: Watch,
+    observer: Observer,
     recording: Recording,
 }
 
@@ -52,8 +52,8 @@ impl Driver {
         }
         let opening = mix.opening.clone();
         let recording = Recording { opening, lines: Vec::new(), ending: Ending::Open };
-        let watch = Watch::new(session.cluster());
-        Driver { session, mix, watch, recording }
+        let observer = Observer::new(session.cluster());
+        Driver { session, mix, observer, recording }
     }
 
     /// Issues faults and calls for `steps` events.
@@ -67,12 +67,12 @@ impl Driver {
             }
             for line in self.mix.next(self.session.cluster()) {
                 let at_micros = self.session.now_micros();
-                self.watch.before_line(self.session.cluster());
+                self.observer.before_line(self.session.cluster());
                 let timed = Timed { at_micros, line };
                 self.session.apply(&timed.text()).expect("the fuzzer writes lines of the language");
                 let events = self.take_events();
                 let events: Vec<&Event> = events.iter().collect();
-                self.watch.after_line(&timed.line, &events, self.session.cluster());
+                self.observer.after_line(&timed.line, &events, self.session.cluster());
                 self.recording.lines.push(timed);
             }
         }
@@ -90,7 +90,7 @@ impl Driver {
         let voters = (!members.learners.is_empty()).then_some(members.voters);
         self.recording.ending = Ending::Liveness { at_micros, election_micros, voters };
         let ending = self.recording.ending_lines().join("\n");
-        self.watch.before_line(self.session.cluster());
+        self.observer.before_line(self.session.cluster());
         self.session.apply(&ending).expect("the fuzzer writes lines of the language");
         finish(&mut self.session);
         // Keep this ending even after a safety violation, which may need these lines to reproduce.
@@ -102,29 +102,29 @@ impl Driver {
     }
 
     fn step(&mut self) -> bool {
-        let went_on = self.session.step();
+        let advanced = self.session.step();
         self.take_events();
-        went_on
+        advanced
     }
 
     fn take_events(&mut self) -> Vec<Event> {
         let mut events = Vec::new();
         for traced in self.session.take_trace() {
             if let Traced::Event(event) = traced {
-                self.watch.observe(&event);
+                self.observer.observe(&event);
                 events.push(*event);
             }
         }
         events
     }
 
-    fn end(mut self) -> Ran {
+    fn end(mut self) -> SeedResult {
         let mut verdict = judge(&self.session);
         let cluster = self.session.cluster();
-        self.watch.tally.count_calls(cluster);
-        self.watch.count_certificates(cluster);
+        self.observer.tally.count_calls(cluster);
+        self.observer.count_certificates(cluster);
         if verdict.is_none() && restore::is_possible(cluster) {
-            self.watch.tally.add(Strike::Restored, 1);
+            self.observer.tally.add(Strike::Restored, 1);
         }
         let operations = histories::operations(cluster.history().iter());
         let mut searched = Searched::default();
@@ -132,8 +132,8 @@ impl Driver {
             Ok(found) => searched = found,
             Err(misfit) => verdict = verdict.or_else(|| Some(Verdict::of_history(&misfit))),
         }
-        Ran {
-            tally: self.watch.tally,
+        SeedResult {
+            tally: self.observer.tally,
             events: cluster.seq().0,
             calls: operations.len() as u64,
             searched,

@@ -23,7 +23,7 @@ pub(super) fn shrink(recording: &Recording, broken: &Broken, tries: u32) -> Opti
         let before = best.clone();
         shrinker.lines(&mut best);
         shrinker.opening(&mut best);
-        if best == before || shrinker.is_spent() {
+        if best == before || shrinker.is_out_of_tries() {
             break;
         }
     }
@@ -43,13 +43,13 @@ struct Shrinker<'a> {
 }
 
 impl Shrinker<'_> {
-    fn is_spent(&self) -> bool {
+    fn is_out_of_tries(&self) -> bool {
         self.tried >= self.tries
     }
 
     /// Whether a script breaks the same property.
     fn fails(&mut self, recording: &Recording) -> bool {
-        if self.is_spent() {
+        if self.is_out_of_tries() {
             return false;
         }
         self.tried += 1;
@@ -83,7 +83,7 @@ impl Shrinker<'_> {
     /// Removes chunks of lines, last chunk first, halving the chunk size down to single lines.
     fn lines(&mut self, best: &mut Recording) {
         let mut size = best.lines.len().div_ceil(2);
-        while size > 0 && !self.is_spent() {
+        while size > 0 && !self.is_out_of_tries() {
             let mut end = best.lines.len();
             let mut left_out = false;
             while end > 0 {

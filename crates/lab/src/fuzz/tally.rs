@@ -231,11 +231,11 @@ impl fmt::Display for Tally {
 }
 
 /// Updates a tally from the events of a run.
-pub(super) struct Watch {
+pub(super) struct Observer {
     pub(super) tally: Tally,
     heartbeat_micros: u64,
     nodes: Vec<NodeState>,
-    flying: BTreeMap<MessageId, Flying>,
+    in_flight: BTreeMap<MessageId, InFlight>,
     /// The newest message that has arrived on each link.
     newest: BTreeMap<(NodeId, NodeId), MessageId>,
     skewed: BTreeSet<NodeId>,
@@ -253,7 +253,7 @@ pub(super) struct Watch {
 }
 
 /// A message in flight.
-struct Flying {
+struct InFlight {
     from: NodeId,
     to: NodeId,
     kind: MessageKind,
@@ -261,14 +261,14 @@ struct Flying {
     is_copy: bool,
 }
 
-impl Watch {
-    pub(super) fn new(cluster: &Cluster) -> Watch {
+impl Observer {
+    pub(super) fn new(cluster: &Cluster) -> Observer {
         let first = cluster.start_event().config.map(|config| *config).unwrap_or_default();
-        Watch {
+        Observer {
             tally: Tally::default(),
             heartbeat_micros: cluster.settings().heartbeat.0,
             nodes: cluster.nodes().map(|node| *node.state()).collect(),
-            flying: BTreeMap::new(),
+            in_flight: BTreeMap::new(),
             newest: BTreeMap::new(),
             skewed: BTreeSet::new(),
             slow: BTreeSet::new(),
@@ -286,17 +286,19 @@ impl Watch {
         for sent in &event.sent {
             let from = event.node.unwrap_or(NodeId(0));
             let is_copy = sent.copy_of.is_some();
-            let flying = match sent.copy_of.and_then(|original| self.flying.get(&original)) {
-                Some(original) => Flying { is_copy, ..*original },
-                None => Flying { from, to: sent.to, kind: sent.kind, sent_at: event.at.0, is_copy },
+            let in_flight = match sent.copy_of.and_then(|original| self.in_flight.get(&original)) {
+                Some(original) => InFlight { is_copy, ..*original },
+                None => {
+                    InFlight { from, to: sent.to, kind: sent.kind, sent_at: event.at.0, is_copy }
+                }
             };
-            self.flying.insert(sent.id, flying);
+            self.in_flight.insert(sent.id, in_flight);
         }
         for id in &event.dropped {
             self.lost(*id, event);
         }
-        if let Some(flying) = event.delivered.and_then(|id| self.flying.remove(&id)) {
-            self.arrived(event, &flying);
+        if let Some(in_flight) = event.delivered.and_then(|id| self.in_flight.remove(&id)) {
+            self.arrived(event, &in_flight);
         }
         self.process(event);
         if let (Some(node), Some(state)) = (event.node, event.state) {
@@ -305,8 +307,8 @@ impl Watch {
     }
 
     fn lost(&mut self, id: MessageId, event: &Event) {
-        let Some(flying) = self.flying.remove(&id) else { return };
-        let receiver = self.nodes.get(usize::from(flying.to.0) - 1);
+        let Some(in_flight) = self.in_flight.remove(&id) else { return };
+        let receiver = self.nodes.get(usize::from(in_flight.to.0) - 1);
         let is_up = receiver.is_some_and(|node| node.role.is_some());
         match event.kind {
             // The message was lost at random, unless its receiver is down.
@@ -321,21 +323,21 @@ impl Watch {
         }
     }
 
-    fn arrived(&mut self, event: &Event, flying: &Flying) {
+    fn arrived(&mut self, event: &Event, in_flight: &InFlight) {
         let Some(id) = event.delivered else { return };
-        let link = (flying.from, flying.to);
+        let link = (in_flight.from, in_flight.to);
         let newest = self.newest.entry(link).or_insert(id);
-        if *newest > id && !flying.is_copy {
+        if *newest > id && !in_flight.is_copy {
             self.tally.add(Strike::Reordering, 1);
         }
         *newest = (*newest).max(id);
-        if flying.is_copy {
+        if in_flight.is_copy {
             self.tally.add(Strike::Duplication, 1);
         }
-        if flying.kind == MessageKind::TimeoutNow {
+        if in_flight.kind == MessageKind::TimeoutNow {
             self.tally.add(Strike::Transfer, 1);
         }
-        let flew = event.at.0 - flying.sent_at;
+        let flew = event.at.0 - in_flight.sent_at;
         if flew > self.heartbeat_micros && !self.held.remove(&id) {
             self.tally.add(Strike::Delay, 1);
         }

@@ -19,20 +19,20 @@ fn options(seeds: (u64, u64), steps: u64) -> FuzzOptions {
 }
 
 #[test]
-fn seeds_hold() {
+fn seeds_pass() {
     check_seeds(100);
 }
 
 #[test]
 #[ignore = "takes half a minute: cargo xtask test long"]
-fn seeds_hold_in_a_long_run() {
+fn seeds_pass_in_a_long_run() {
     check_seeds(500);
 }
 
 /// Checks safety under every kind of fault, liveness afterwards, and linearizability. Also checks
 /// that every fault took effect.
 fn check_seeds(seeds: u64) {
-    let campaign = campaign(&options((1, seeds), 20_000), &|_| {});
+    let campaign = campaign(&options((1, seeds), 20_000));
     if let Some(failure) = &campaign.failure {
         panic!("seed {}: {}\n{}", failure.seed, failure.explanation, failure.script);
     }
@@ -44,20 +44,20 @@ fn check_seeds(seeds: u64) {
 
 /// Proves: no seed starts after the deadline, except the first.
 #[test]
-fn time_ends_a_campaign() {
+fn stops_at_the_deadline() {
     let over = Some(std::time::Instant::now());
-    let campaign = campaign(&FuzzOptions { until: over, ..options((7, 900), 100) }, &|_| {});
+    let campaign = campaign(&FuzzOptions { until: over, ..options((7, 900), 100) });
     assert_eq!(campaign.runs, 1);
 }
 
 /// Proves: a live run and the replay of its script have the same events.
 #[test]
-fn a_run_is_its_script() {
+fn replay_matches_the_live_run() {
     for seed in 1..=20 {
-        let ran = run(seed, &options((seed, seed), 1_500));
-        assert_eq!(ran.verdict, None, "seed {seed}");
-        let replayed = replay(&ran.recording.text());
-        assert_eq!(replayed.cluster().trace_hash(), ran.trace_hash, "seed {seed}");
+        let result = run(seed, &options((seed, seed), 1_500));
+        assert_eq!(result.verdict, None, "seed {seed}");
+        let replayed = replay(&result.recording.text());
+        assert_eq!(replayed.cluster().trace_hash(), result.trace_hash, "seed {seed}");
         assert_eq!(judge(&replayed), None, "seed {seed}");
     }
 }
@@ -65,7 +65,7 @@ fn a_run_is_its_script() {
 /// Proves: a run survives a destroyed minority, and a destroyed quorum isn't reported as a liveness
 /// failure.
 #[test]
-fn a_destroyed_quorum_is_no_failure_of_the_cluster() {
+fn destroyed_quorum_is_not_a_liveness_failure() {
     let script = |more: &str| {
         format!(
             "nodes 3\nuntil leader\ndestroy n1\n{more}until leader limit 10s\netcdctl put a 1\n\
@@ -83,7 +83,7 @@ fn a_destroyed_quorum_is_no_failure_of_the_cluster() {
 /// candidate must ask in the same term. So does a stale read, which must reach the old leader while
 /// the new one accepts writes.
 #[test]
-fn rules_are_missed() {
+fn detects_disabled_rules() {
     let safety = Broken::Safety;
     // Rule, expected violation, number of seeds, and maximum script length.
     let expected = [
@@ -96,7 +96,7 @@ fn rules_are_missed() {
     ];
     for (rule, broken, seeds, lines_max) in expected {
         let disabled = vec![rule];
-        let campaign = campaign(&FuzzOptions { disabled, ..options((1, seeds), 4_000) }, &|_| {});
+        let campaign = campaign(&FuzzOptions { disabled, ..options((1, seeds), 4_000) });
         let failure = campaign.failure.unwrap_or_else(|| panic!("{} is not missed", rule.name()));
         assert_eq!(failure.broken, broken, "{}: {}", rule.name(), failure.script);
         assert!(failure.lines.0 <= lines_max, "{}", failure.script);

@@ -49,8 +49,8 @@ impl Wide {
             }
             10 => format!("lease revoke {}", self.lease()),
             // As in etcd, these commands have no timeout, so they run in the background.
-            11..=12 => return Some(self.waits("keep-alive --once", node)),
-            13 => return Some(self.waits("timetolive --keys", node)),
+            11..=12 => return Some(self.background_lease_command("keep-alive --once", node)),
+            13 => return Some(self.background_lease_command("timetolive --keys", node)),
             14 if self.dice.one_in(3) => {
                 return Some(format!("client k etcdctl --endpoints={node} lease list &"));
             }
@@ -68,8 +68,8 @@ impl Wide {
             _ => return Some(self.watch(key, old, node)),
         };
         let client = self.dice.pick(&["e", "f"]);
-        let patience = self.dice.pick(&["", "--command-timeout=2s "]);
-        Some(format!("client {client} etcdctl --endpoints={node} {patience}{what}"))
+        let timeout = self.dice.pick(&["", "--command-timeout=2s "]);
+        Some(format!("client {client} etcdctl --endpoints={node} {timeout}{what}"))
     }
 
     fn lease(&mut self) -> String {
@@ -77,7 +77,7 @@ impl Wide {
         format!("$lease{}", self.leases.max(1) - back)
     }
 
-    fn waits(&mut self, what: &str, node: NodeId) -> String {
+    fn background_lease_command(&mut self, what: &str, node: NodeId) -> String {
         format!("client k etcdctl --endpoints={node} lease {what} {} &", self.lease())
     }
 

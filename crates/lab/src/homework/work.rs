@@ -13,7 +13,7 @@ const VERSION: u64 = 1;
 const BYTES_MAX: u64 = 16_000_000;
 /// Maximum number of events in all runs of a file.
 const EVENTS_MAX: u64 = 20_000_000;
-const HOW: &str = "ask for the file from Your progress, Hand in my work";
+const ADVICE: &str = "ask for the file from Your progress, Hand in my work";
 
 /// The work of one reader.
 #[derive(Debug, Deserialize)]
@@ -50,19 +50,21 @@ impl Work {
             return Err(format!("the file is larger than {} MB", BYTES_MAX / 1_000_000));
         }
         if bytes.starts_with(b"PK\x03\x04") {
-            return Err(format!("this is an archive or an office document: unpack it, or {HOW}"));
+            return Err(format!(
+                "this is an archive or an office document: unpack it, or {ADVICE}"
+            ));
         }
         Work::parse(&lessons::input::decode(bytes).map_err(|error| error.to_string())?)
     }
 
     fn parse(text: &str) -> Result<Work, String> {
         if Session::is_saved(text) {
-            return Err(format!("this is a saved session, which has no name: {HOW}"));
+            return Err(format!("this is a saved session, which has no name: {ADVICE}"));
         }
         if !text.contains(FORMAT) {
-            return Err(format!("this isn't a file of work: {HOW}"));
+            return Err(format!("this isn't a file of work: {ADVICE}"));
         }
-        let damaged = |error| format!("the file is damaged ({error}): {HOW}");
+        let damaged = |error| format!("the file is damaged ({error}): {ADVICE}");
         let value: Value = serde_json::from_str(text).map_err(damaged)?;
         if value.get("version").and_then(Value::as_u64) > Some(VERSION) {
             return Err("a newer version of Raft Lab wrote this file: update `lab`".to_owned());

@@ -13,7 +13,7 @@ use super::claims::Claims;
 use super::publish;
 
 /// Interval between checks for changed course files.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Path that the page polls for changes.
 const CHANGES: &str = "changes.json";
 const SCRIPT: (&str, &str) = ("author.js", include_str!("author.js"));
@@ -34,7 +34,7 @@ pub(super) fn serve(
     shell: &Shell,
     folder: &Path,
     port: u16,
-    said: &mut impl Write,
+    stdout: &mut impl Write,
 ) -> io::Result<()> {
     let server = Server::http(("127.0.0.1", port)).map_err(|error| {
         io::Error::other(format!("port {port}: {error}; choose another one with --port"))
@@ -42,19 +42,19 @@ pub(super) fn serve(
     let mut claims = Claims::default();
     let mut preview = make(shell, folder, &mut claims);
     let address = server.server_addr();
-    writeln!(said, "http://{address}/ shows {} (Ctrl-C ends)", folder.display())?;
-    tell(&preview, said)?;
-    let mut looked = Instant::now();
+    writeln!(stdout, "http://{address}/ shows {} (Ctrl-C ends)", folder.display())?;
+    print_errors(&preview, stdout)?;
+    let mut polled_at = Instant::now();
     loop {
-        if let Some(request) = server.recv_timeout(LOOK)? {
+        if let Some(request) = server.recv_timeout(POLL_INTERVAL)? {
             answer(request, &preview, &claims);
         }
-        if looked.elapsed() >= LOOK {
+        if polled_at.elapsed() >= POLL_INTERVAL {
             if state(folder) != preview.version {
                 preview = make(shell, folder, &mut claims);
-                tell(&preview, said)?;
+                print_errors(&preview, stdout)?;
             }
-            looked = Instant::now();
+            polled_at = Instant::now();
         }
     }
 }
@@ -74,11 +74,11 @@ fn make<'a>(shell: &'a Shell, folder: &Path, claims: &mut Claims) -> Preview<'a>
     Preview { version, site }
 }
 
-fn tell(preview: &Preview<'_>, said: &mut impl Write) -> io::Result<()> {
+fn print_errors(preview: &Preview<'_>, stdout: &mut impl Write) -> io::Result<()> {
     if let Err(errors) = &preview.site {
-        writeln!(said, "{errors}")?;
+        writeln!(stdout, "{errors}")?;
     }
-    said.flush()
+    stdout.flush()
 }
 
 fn answer(request: Request, preview: &Preview<'_>, claims: &Claims) {

@@ -19,15 +19,15 @@ pub(super) const COMMAND: &str = "stand-guard";
 
 /// Handle to the watchdog process.
 #[derive(Debug)]
-pub(super) struct Warden {
+pub(super) struct Watchdog {
     child: Child,
     /// Pipe to the watchdog, closed when the run ends.
-    tell: Option<ChildStdin>,
+    stdin: Option<ChildStdin>,
 }
 
-impl Warden {
+impl Watchdog {
     /// Starts the watchdog, which removes `folder` when the run ends.
-    pub(super) fn start(folder: &Path) -> io::Result<Warden> {
+    pub(super) fn start(folder: &Path) -> io::Result<Watchdog> {
         let mut child = Command::new(std::env::current_exe()?)
             .arg(COMMAND)
             .arg(folder)
@@ -37,31 +37,31 @@ impl Warden {
             // Ctrl-C goes to the whole process group, and the watchdog must survive it.
             .process_group(0)
             .spawn()?;
-        let tell = child.stdin.take();
-        Ok(Warden { child, tell })
+        let stdin = child.stdin.take();
+        Ok(Watchdog { child, stdin })
     }
 
     /// Registers a new process.
     pub(super) fn watch(&mut self, process: u32) -> io::Result<()> {
-        self.say('+', process)
+        self.send('+', process)
     }
 
     /// Unregisters a process that has exited, since its ID may be reused.
     pub(super) fn forget(&mut self, process: u32) -> io::Result<()> {
-        self.say('-', process)
+        self.send('-', process)
     }
 
-    fn say(&mut self, sign: char, process: u32) -> io::Result<()> {
-        match &mut self.tell {
-            Some(tell) => writeln!(tell, "{sign}{process}"),
+    fn send(&mut self, sign: char, process: u32) -> io::Result<()> {
+        match &mut self.stdin {
+            Some(stdin) => writeln!(stdin, "{sign}{process}"),
             None => Ok(()),
         }
     }
 }
 
-impl Drop for Warden {
+impl Drop for Watchdog {
     fn drop(&mut self) {
-        drop(self.tell.take());
+        drop(self.stdin.take());
         let _ = self.child.wait();
     }
 }
@@ -76,7 +76,7 @@ pub fn stand_guard(folder: &Path) -> io::Result<()> {
     if !is_numbered || folder.parent() != Some(&std::env::temp_dir()) {
         return Err(io::Error::other(format!("{} isn't the folder of a run", folder.display())));
     }
-    for process in left_over(io::stdin().lock()) {
+    for process in still_registered(io::stdin().lock()) {
         let pid = i32::try_from(process).ok().and_then(Pid::from_raw);
         if let Some(pid) = pid {
             // The process may already have exited.
@@ -96,7 +96,7 @@ pub fn stand_guard(folder: &Path) -> io::Result<()> {
 }
 
 /// The processes that are still registered at the end of the input.
-fn left_over(input: impl BufRead) -> BTreeSet<u32> {
+fn still_registered(input: impl BufRead) -> BTreeSet<u32> {
     let mut processes = BTreeSet::new();
     for line in input.lines().map_while(Result::ok) {
         if let Some(process) = line.strip_prefix('+').and_then(|digits| digits.parse().ok()) {
@@ -115,8 +115,8 @@ mod tests {
 
     /// Proves: only processes that are still registered remain, even after a truncated line.
     #[test]
-    fn knows_who_is_left_over() {
-        let left = |input: &str| left_over(input.as_bytes()).into_iter().collect::<Vec<_>>();
+    fn tracks_registered_processes() {
+        let left = |input: &str| still_registered(input.as_bytes()).into_iter().collect::<Vec<_>>();
         assert_eq!(left("+12\n+15\n-12\n+18\n"), [15, 18]);
         assert_eq!(left("+12\n-12\n"), [] as [u32; 0]);
         assert_eq!(left("+12\nnonsense\n-"), [12]);
