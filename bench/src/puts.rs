@@ -24,11 +24,9 @@ pub(crate) fn measure(host: &dyn Host) {
     assert!(session.cluster().violation().is_none(), "it was a good run");
     host.say("puts/early/seconds", early.seconds);
     host.say("puts/late/seconds", late.seconds);
-    host.say("puts/growth/seconds", late.seconds / early.seconds);
     if let (Some(early), Some(late)) = (early.bytes, late.bytes) {
         host.say("puts/early/bytes", early);
         host.say("puts/late/bytes", late);
-        host.say("puts/growth/bytes", late / early);
     }
 }
 

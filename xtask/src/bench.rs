@@ -1,32 +1,38 @@
-//! `cargo xtask bench`: how fast it is and how much memory it takes, against the design's floors
-//! and targets.
+//! `cargo xtask bench`: measures speed, memory and size, and compares them with their budgets.
 //!
-//! Four programs are measured in turn, several rounds of each: `raft-core` beside the crate `raft`
-//! (`crates/raft-core/benches/beside`), the store alone (`crates/kv-core/benches/store.rs`), and simulator and session (`bench/`) natively and in
-//! WebAssembly, there both as the page is built and with everything built for size; and the page
-//! itself, in Chromium (`bench/page.mjs`). They print lines `name TAB value`; [`figures`] collects them, [`report`] judges them and writes the tables.
+//! The measuring programs are `crates/raft-core/benches/beside`, `crates/kv-core/benches/store.rs`
+//! and `bench/`. They run for several rounds, and print lines `name TAB value`. [`figures`]
+//! collects those lines, [`tables`] has the rows and budgets, and [`report`] formats and judges
+//! them. [`crates`] divides the size of the lesson's program by crate.
 
 mod build;
+mod crates;
 mod figures;
 mod report;
+mod tables;
+mod unit;
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{cargo, command, root, run, watch};
+use crate::command::{cargo, command, root, run, target, watch};
+use crate::page::{self, Profile};
 use crate::results::{self, Section};
-use crate::{browser, page};
+use crate::tools::WASM;
+use crate::{browser, size};
 use figures::{Figures, Place};
+use report::Report;
 
-/// How often everything is measured, if nobody says so.
+/// Default number of rounds.
 const ROUNDS: u32 = 5;
 /// Time after which a program counts as hanging.
 const LIMIT: Duration = Duration::from_secs(3 * 60 * 60);
-/// What can be asked for, and the words that `bench/` knows for it.
-const KNOWN: [(&str, &[&str]); 8] = [
+/// Benchmark names, each with its arguments for the program in `bench/`.
+const KNOWN: [(&str, &[&str]); 9] = [
     ("raft", &[]),
     ("store", &[]),
     ("simulator", &["simulator"]),
@@ -34,35 +40,38 @@ const KNOWN: [(&str, &[&str]); 8] = [
     ("puts", &["puts"]),
     ("memory", &["hour", "checkpoint"]),
     ("page", &[]),
+    ("size", &[]),
     (COMMANDS, &[]),
 ];
 /// Builds and tests clean clones for half an hour, so it runs only when it is named.
 const COMMANDS: &str = "commands";
-/// What `bench/page.mjs` measures. The last takes minutes, and differs little: once is enough.
+/// Measurements of `bench/page.mjs` that run in every round.
 const PAGE: [&str; 4] = ["frame", "jump", "load", "stalls"];
+/// Measurement of `bench/page.mjs` that runs only once: it takes minutes and varies little.
 const PAGE_ONCE: &str = "long";
 
-/// What was asked for.
+/// Command-line options of `bench`.
 #[derive(Debug, PartialEq, Eq)]
 struct Options {
-    what: BTreeSet<&'static str>,
+    benchmarks: BTreeSet<&'static str>,
     rounds: u32,
 }
 
 impl Options {
-    /// Reads names of what there is, or beginnings of them, and `--rounds N`.
+    /// Parses benchmark names or their prefixes, and `--rounds N`.
     ///
     /// # Errors
-    /// Anything else.
+    /// An argument is unknown or invalid.
     fn parse(arguments: &[&str]) -> Result<Options> {
-        let mut options = Options { what: BTreeSet::new(), rounds: ROUNDS };
+        let mut options = Options { benchmarks: BTreeSet::new(), rounds: ROUNDS };
         let mut rest = arguments;
         while let [first, after @ ..] = rest {
             rest = after;
             if *first == "--rounds" {
-                let (number, after) = rest.split_first().context("--rounds: how many?")?;
+                let (number, after) = rest.split_first().context("--rounds needs a number")?;
                 let rounds = number.parse().ok().filter(|&rounds| rounds > 0);
-                options.rounds = rounds.with_context(|| format!("--rounds: not `{number}`"))?;
+                options.rounds = rounds
+                    .with_context(|| format!("--rounds needs a positive number, not `{number}`"))?;
                 rest = after;
                 continue;
             }
@@ -70,19 +79,21 @@ impl Options {
             let meant: Vec<&str> = known.filter(|name| name.starts_with(first)).collect();
             if meant.is_empty() {
                 let names = KNOWN.map(|(name, _)| name).join(", ");
-                bail!("bench knows {names} and --rounds N, not `{first}`");
+                bail!("unknown argument `{first}`; use {names} or --rounds N");
             }
-            options.what.extend(meant);
+            options.benchmarks.extend(meant);
         }
-        if options.what.is_empty() {
-            options.what.extend(KNOWN.iter().map(|(name, _)| *name).filter(|it| *it != COMMANDS));
+        if options.benchmarks.is_empty() {
+            options
+                .benchmarks
+                .extend(KNOWN.iter().map(|(name, _)| *name).filter(|it| *it != COMMANDS));
         }
         Ok(options)
     }
 
-    /// The words for `bench/`.
+    /// Arguments for the program in `bench/`.
     fn words(&self) -> Vec<&'static str> {
-        let wanted = KNOWN.iter().filter(|(name, _)| self.what.contains(name));
+        let wanted = KNOWN.iter().filter(|(name, _)| self.benchmarks.contains(name));
         wanted.flat_map(|(_, words)| words.iter().copied()).collect()
     }
 }
@@ -90,24 +101,53 @@ impl Options {
 /// Measures, prints the tables, and fails if a floor is missed.
 ///
 /// # Errors
-/// Wrong arguments; something cannot be built, or breaks.
+/// An argument is invalid, or a program fails to build or run.
 pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
     let options = Options::parse(arguments)?;
+    let mut report = report::report(&measure_all(&options)?);
+    if options.benchmarks.contains("size") {
+        add_size(&mut report)?;
+    }
+    let section = |(name, body): &(&str, String)| {
+        println!("\n{name}\n\n{body}");
+        Section { command: format!("cargo xtask bench {name}"), body: body.clone() }
+    };
+    results::write(&report.tables.iter().map(section).collect::<Vec<_>>())?;
+    for missed in &report.missed {
+        println!("missed: {missed}");
+    }
+    Ok(if report.missed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Builds the release page if necessary, and adds the size of its program to the report.
+fn add_size(report: &mut Report) -> Result<()> {
+    page::release_if_changed(run)?;
+    let published = size::measure(&Profile::Release.site())?;
+    let file = target().join(WASM).join("release/raft-lab.wasm");
+    let compiled = fs::read(&file)
+        .with_context(|| format!("cannot read {}: run `cargo xtask build`", file.display()))?;
+    report.tables.push(("size", crates::tables(&compiled, published)?));
+    report.missed.extend(size::check(published.brotli_bytes).err().map(|it| it.to_string()));
+    Ok(())
+}
+
+/// Builds and runs the chosen benchmarks of speed and memory.
+fn measure_all(options: &Options) -> Result<Figures> {
     let words = options.words();
     let mut figures = Figures::default();
-    if options.what.contains("raft") {
+    if options.benchmarks.contains("raft") {
         println!("raft-core beside the crate raft, {} rounds", options.rounds);
         let mut beside = cargo("bench -q -p raft-core --bench beside");
         beside.env("BENCH_ROUNDS", options.rounds.to_string());
         measure(&mut beside, Place::Native, &mut figures)?;
     }
-    if options.what.contains("store") {
+    if options.benchmarks.contains("store") {
         println!("kv-core with 100,000 keys, {} rounds", options.rounds);
         for _ in 0..options.rounds {
             measure(&mut cargo("bench -q -p kv-core --bench store"), Place::Native, &mut figures)?;
         }
     }
-    let page = options.what.contains("page");
+    let page = options.benchmarks.contains("page");
     if !words.is_empty() || page {
         let mut programs = if words.is_empty() { Vec::new() } else { programs(&words)? };
         if page {
@@ -122,32 +162,19 @@ pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
             }
         }
     }
-    figures.compare(report::GAIN, report::BUSY, Place::Page, Place::Small);
     if page {
         println!("long runs in the page");
         measure(&mut in_browser(&[PAGE_ONCE])?, Place::Browser, &mut figures)?;
     }
-    if options.what.contains(COMMANDS) {
+    if options.benchmarks.contains(COMMANDS) {
         let mut node = browser::node()?;
         measure(node.arg(root().join("bench/commands.mjs")), Place::Clone, &mut figures)?;
     }
-    let report = report::report(&figures);
-    let section = |(name, body): &(&str, String)| {
-        println!("\n{name}\n\n{body}");
-        Section { command: format!("cargo xtask bench {name}"), body: body.clone() }
-    };
-    results::write(&report.tables.iter().map(section).collect::<Vec<_>>())?;
-    if report.missed.is_empty() {
-        return Ok(ExitCode::SUCCESS);
-    }
-    for missed in report.missed {
-        println!("floor missed: {missed}");
-    }
-    Ok(ExitCode::FAILURE)
+    Ok(figures)
 }
 
-/// What is to be run in a round, all of it built. Natively each word has a process of its own, as it
-/// has an instance of its own in WebAssembly: memory that others have freed would be used again.
+/// Builds the programs, and returns the commands of one round. Each measurement gets its own
+/// process or WebAssembly instance, so that it can't reuse memory that another one freed.
 fn programs(words: &[&str]) -> Result<Vec<(Place, Command)>> {
     let program = build::native()?;
     let mut programs = Vec::new();
@@ -164,7 +191,7 @@ fn programs(words: &[&str]) -> Result<Vec<(Place, Command)>> {
     Ok(programs)
 }
 
-/// Node, to measure these of the page in Chromium.
+/// Command that takes these measurements of the page in Chromium.
 fn in_browser(words: &[&str]) -> Result<Command> {
     let mut node = browser::node()?;
     node.arg(root().join("bench/page.mjs")).args(words);
@@ -184,16 +211,15 @@ fn measure(program: &mut Command, place: Place, figures: &mut Figures) -> Result
 mod tests {
     use super::*;
 
-    /// Names may be shortened, nothing means everything, and what is unknown is refused.
     #[test]
-    fn options_are_read() {
+    fn parses_names_prefixes_and_rounds() {
         let parse = |arguments: &[&str]| Options::parse(arguments);
         let all = parse(&[]).unwrap();
-        assert_eq!((all.what.len(), all.rounds), (7, ROUNDS));
+        assert_eq!((all.benchmarks.len(), all.rounds), (8, ROUNDS));
         assert_eq!(all.words(), ["simulator", "seek", "puts", "hour", "checkpoint"]);
         let some = parse(&["--rounds", "3", "mem", "raft"]).unwrap();
         assert_eq!((some.words(), some.rounds), (vec!["hour", "checkpoint"], 3));
-        assert!(some.what.contains("raft") && !some.what.contains("seek"));
+        assert!(some.benchmarks.contains("raft") && !some.benchmarks.contains("seek"));
         for wrong in [&["speed"][..], &["--rounds"], &["--rounds", "0"], &["--rounds", "x"]] {
             assert!(parse(wrong).is_err(), "{wrong:?}");
         }

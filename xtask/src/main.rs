@@ -1,11 +1,10 @@
-//! `cargo xtask …`: everything one does to this repository, with the tools fetched on the way.
+//! `cargo xtask …`: builds, tests and measures this repository, and fetches the tools for that.
 //!
-//! Start reading here: each command is a function below, a list of what it does in its order.
-//! [`tools`] finds or fetches what the page's build needs, [`page`] calls Trunk, [`suite`] lists
-//! the stages of `check` and `test`, [`stages`] times and counts them, [`bench`] holds speed and memory against the
-//! design, [`browser`] finds Chromium
-//! and runs the tests in it. Writing the lesson pages is a program of its own, `pages/`, so that
-//! this one needs nothing of the lab.
+//! Start reading at [`run`], which dispatches the commands. [`tools`] finds or fetches the build
+//! tools, and [`page`] calls Trunk. [`suite`] lists the stages of `check` and `test`, and
+//! [`stages`] times and counts them. [`browser`] runs the browser tests, and [`bench`] the
+//! benchmarks. A separate binary, `pages/`, writes the lesson pages, so that this one doesn't
+//! depend on the lab.
 
 mod archive;
 mod bench;
@@ -17,6 +16,7 @@ mod page;
 mod prove;
 mod results;
 mod serve;
+mod size;
 mod stages;
 mod suite;
 mod tools;
@@ -28,32 +28,33 @@ use anyhow::{Result, bail};
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
 
-  serve [--release] [--port N]   set everything up, build the page, serve it on 127.0.0.1:8080
-                                 and rebuild on every change
-  build                          the release page in dist/, for any static host under any path
-  package                        the element <raft-lab> as an npm package in target/, from dist/
-  archive                        `lab` for this machine, with the page that was built last, for people
+  serve [--release] [--port N]   build the page, serve it on 127.0.0.1:8080, and rebuild it on
+                                 every change
+  build                          build the release page in dist/, for any static host; fails if
+                                 the lesson's program exceeds its size cap
+  package                        pack dist/ as the npm package of <raft-lab>, into target/
+  archive                        pack `lab` for this machine with the latest built page, for people
                                  without Rust
-  check                          the linters, type checks and native tests
-  test [--all] [STAGE…]          those, the lessons, and each feature of the page in Chromium; --all
-                                 adds the slow stages; STAGE runs only the stages whose names begin
-                                 so; with --no-skip a skipped stage fails the run
-  prove [STAGE…] [--minutes M]   the long runs of docs/proof.md, with 30 minutes of fuzzing or M;
-                                 what they show is written into docs/results.md:
-                                 lockstep, linearizability, lines, time-travel, etcd, fuzz,
-                                 determinism, page, and on that page wasm, readers and long-run
-  bench [WHAT…] [--rounds N]     speed and memory against floors and targets, written into
-                                 docs/results.md; WHAT is raft, store, simulator, seek, puts,
-                                 memory or page; or commands, which times `test`, `check` and
-                                 `serve` in clean clones
-  screens [VIEW…]                pictures of every view, for docs/screens/
-  record-etcd [NAME…]            record anew, in tests/etcd, what real etcd answers to each script, or
-                                 to those whose names begin so
-  tools                          fetch the tools of the page's build, and say where they are
+  check                          run the linters, type checks and native tests
+  test [--all] [STAGE…]          also check the lessons, and test each feature in Chromium; --all
+                                 adds the slow stages; STAGE selects stages by prefix; with
+                                 --no-skip, a skipped stage fails the run
+  prove [STAGE…] [--minutes M]   do the long runs of docs/proof.md, with M minutes of fuzzing
+                                 (default 30), and update docs/results.md; the stages are lockstep,
+                                 linearizability, lines, time-travel, etcd, fuzz, determinism,
+                                 page, wasm, readers and long-run
+  bench [NAME…] [--rounds N]     measure speed, memory and size, and update docs/results.md; NAME
+                                 is raft, store, simulator, seek, puts, memory, page or size; or
+                                 commands, which times `test`, `check` and `serve` in clean clones
+  screens [VIEW…]                take screenshots of every view into target/screens/, and update
+                                 those in docs/screens/
+  record-etcd [NAME…]            record real etcd's answers to the scripts in tests/etcd again;
+                                 NAME selects scripts by prefix
+  tools                          fetch the build tools, and print their folders
 
 Environment:
   CHROME               the Chromium or Chrome to test with
-  RAFT_LAB_TOOLS       where fetched tools are kept (default: the user's cache)
+  RAFT_LAB_TOOLS       folder for fetched tools (default: the user's cache)
 ";
 
 fn main() -> ExitCode {
@@ -73,6 +74,7 @@ fn run(arguments: &[&str]) -> Result<ExitCode> {
         ["serve", options @ ..] => serve::serve(&serve::ServeOptions::parse(options)?)?,
         ["build"] => {
             page::release()?;
+            size::enforce(&page::Profile::Release.site())?;
             println!("dist/ is ready: copy it to any static host.");
         }
         ["package"] => package::package()?,
@@ -91,7 +93,7 @@ fn run(arguments: &[&str]) -> Result<ExitCode> {
             }
         }
         [] | ["help" | "--help" | "-h"] => print!("{USAGE}"),
-        [unknown, ..] => bail!("no command `{unknown}` (or not with these arguments)\n\n{USAGE}"),
+        [unknown, ..] => bail!("unknown command `{unknown}`, or wrong arguments for it\n\n{USAGE}"),
     }
     Ok(ExitCode::SUCCESS)
 }

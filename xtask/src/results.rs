@@ -1,41 +1,44 @@
 //! `docs/results.md`: the current figures, written by the commands that measure them.
 //!
-//! Each command owns its sections and leaves the others as they are, so one part can be measured again alone.
+//! Each command replaces only its own sections, so each part can be measured separately.
 
 use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result};
 
-use crate::command::root;
+use crate::command::{ask, command, root};
 
 const INTRODUCTION: &str = "# Results
 
-Written by `cargo xtask bench` and `cargo xtask prove`; what they measure and show is explained in [proof.md](proof.md).
+`cargo xtask bench` and `cargo xtask prove` write this file. [proof.md](proof.md) explains each measurement.
+
+A benchmark's figure is the median of its rounds. Ratios and verdicts follow from the figures as they are printed. A *floor* is
+a requirement, and `bench` fails if it is missed. A *target* is an aim.
 ";
 
-/// A part of the file.
+/// A section of the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Section {
-    /// The command that measures it.
+    /// Command that writes this section.
     pub(crate) command: String,
     /// Tables or output, in Markdown.
     pub(crate) body: String,
 }
 
-/// Writes these sections, each with the machine it was measured on.
+/// Writes these sections, each with the current machine and commit.
 ///
 /// # Errors
 /// The file cannot be written.
 pub(crate) fn write(sections: &[Section]) -> Result<()> {
     let file = root().join("docs/results.md");
     let old = if file.is_file() { fs::read_to_string(&file)? } else { String::new() };
-    let machine = machine();
+    let origin = format!("{}.{}", machine(), commit().unwrap_or_default());
     let sections: Vec<Section> = sections
         .iter()
         .map(|Section { command, body }| Section {
             command: command.clone(),
-            body: format!("{machine}\n\n{}", body.trim()),
+            body: format!("{origin}\n\n{}", body.trim()),
         })
         .collect();
     write_to(&file, &merged(&old, &sections))
@@ -47,10 +50,10 @@ fn write_to(file: &Path, text: &str) -> Result<()> {
     Ok(())
 }
 
-/// The file with these sections instead of those of the same commands; new ones come last.
-fn merged(old: &str, sections: &[Section]) -> String {
-    let mut all: Vec<Section> = old.split("\n## `").skip(1).filter_map(read_section).collect();
-    for section in sections {
+/// Replaces the sections of the same commands in `old`, and appends the new ones.
+fn merged(old: &str, measured: &[Section]) -> String {
+    let mut all = sections(old);
+    for section in measured {
         match all.iter_mut().find(|other| other.command == section.command) {
             Some(place) => *place = section.clone(),
             None => all.push(section.clone()),
@@ -63,12 +66,23 @@ fn merged(old: &str, sections: &[Section]) -> String {
     text
 }
 
+/// Splits the file's text into its sections.
+pub(crate) fn sections(text: &str) -> Vec<Section> {
+    text.split("\n## `").skip(1).filter_map(read_section).collect()
+}
+
 fn read_section(text: &str) -> Option<Section> {
     let (command, body) = text.split_once('`')?;
     Some(Section { command: command.to_owned(), body: body.trim().to_owned() })
 }
 
-/// The machine that this runs on, as far as Linux tells.
+/// Sentence that names the current commit and its date, if this is a Git checkout.
+fn commit() -> Option<String> {
+    let commit = ask(command("git").args(["log", "-1", "--format=%h (%cs)"]))?;
+    Some(format!(" As of commit {commit}."))
+}
+
+/// Describes this machine. The processor's model is known only on Linux.
 fn machine() -> String {
     let cpus = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model = cpus.lines().find_map(|line| line.strip_prefix("model name")?.split_once(": "));

@@ -9,7 +9,7 @@ use crate::command::{WORKSPACE, ask, cargo, cargo_test, command, program, root};
 use crate::page::{self, Profile};
 use crate::stages::{Skips, Stage, Stages};
 use crate::tools::{self, WASM};
-use crate::{browser, etcd, package};
+use crate::{browser, etcd, package, size};
 
 /// Seeds whose traces must be the same in debug, release and WebAssembly.
 pub(crate) const SEEDS: u64 = 1_000;
@@ -71,7 +71,7 @@ const TEST: [Step; 5] = [
     }),
 ];
 
-const ALL: [Step; 10] = [
+const ALL: [Step; 11] = [
     step("etcd", "compares the lab with four releases of a real etcd", BUILD, |stage| {
         etcd::differential(stage, OPERATIONS)?;
         etcd::transcripts(stage)
@@ -80,6 +80,9 @@ const ALL: [Step; 10] = [
         determinism(stage, SEEDS)
     }),
     step("release", "builds the optimised page in dist/", BUILD, release),
+    step("size", "checks the lesson's program against its size cap", RELEASE, |_| {
+        size::enforce(&Profile::Release.site())
+    }),
     step("package", "packs the npm package", RELEASE, |_| package::package()),
     step("matrix", "tries every lesson, screen and theme in Chromium", RELEASE, |stage| {
         browser::project(stage, "matrix", Profile::Release)
