@@ -1,4 +1,5 @@
-// Takes pictures of every view of the page into docs/screens/: `cargo xtask screens [VIEW…]`.
+// Takes screenshots of every view of the page into target/screens/: `cargo xtask screens [VIEW…]`.
+// Those that a doc shows are in docs/screens/, and are updated there too.
 //
 // A view is a line of VIEWS: its name, its page, the lines for the cluster, the event at which time then stands
 // still, and what to open. Everything is paused at an event, so a picture changes only if the page does.
@@ -13,7 +14,11 @@ import { Learner } from "./learner.mjs";
 import { withPalette } from "./palette.mjs";
 import { unfold } from "./reader.mjs";
 
-const out = process.env.RAFT_LAB_SCREENS ?? path.join(path.dirname(fileURLToPath(import.meta.url)), "../../../docs/screens");
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+const out = process.env.RAFT_LAB_SCREENS ?? path.join(root, "target/screens");
+const docs = path.join(root, "docs/screens");
+// A run into another folder leaves the docs alone.
+const inDocs = new Set(process.env.RAFT_LAB_SCREENS === undefined ? await readdir(docs) : []);
 
 const SIZES = { wide: [1280, 900], tablet: [768, 1024], phone: [360, 740] };
 const THEMES = ["light", "dark"];
@@ -194,7 +199,9 @@ async function take(lab, view) {
         await settled(page);
         const picture = withPalette(await page.screenshot());
         bytes += picture.length;
-        await writeFile(path.join(out, `${view.name}-${size}-${colorScheme}.png`), picture);
+        const name = `${view.name}-${size}-${colorScheme}.png`;
+        await writeFile(path.join(out, name), picture);
+        if (inDocs.has(name)) await writeFile(path.join(docs, name), picture);
       });
     }
   }
@@ -203,7 +210,7 @@ async function take(lab, view) {
 
 const wanted = process.argv.slice(2);
 const chosen = VIEWS.filter(({ name }) => wanted.length === 0 || wanted.some((word) => name.startsWith(word)));
-if (chosen.length === 0) throw new Error(`no view is called ${wanted.join(" ")}: ${VIEWS.map(({ name }) => name).join(", ")}`);
+if (chosen.length === 0) throw new Error(`unknown view ${wanted.join(" ")}; the views are ${VIEWS.map(({ name }) => name).join(", ")}`);
 const built = new Set(await readdir(dist));
 await mkdir(out, { recursive: true });
 if (wanted.length === 0) {
