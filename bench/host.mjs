@@ -20,10 +20,10 @@ for (const word of words) {
   const host = {
     seconds: () => performance.now() / 1000,
     bytes: () => memory.buffer.byteLength,
-    say: (name, value) => console.log(`${name}\t${value}`),
+    record: (name, value) => console.log(`${name}\t${value}`),
   };
   if (!bench.measure(word, host)) {
-    console.error(`nothing is called ${word}`);
+    console.error(`unknown benchmark ${word}`);
     process.exit(2);
   }
 }

@@ -3,7 +3,7 @@
 //   CHROME=… RAFT_LAB_DIST=dist node bench/page.mjs frame|jump|load|stalls|long …
 //
 // Each figure is printed as `name TAB value`, in seconds, bytes or counts. Floors and targets are in
-// xtask/src/bench/report.rs. The script uses the page as a person does, through roles and names. The cost of a frame
+// xtask/src/bench/tables.rs. The script uses the page as a person does, through roles and names. The cost of a frame
 // comes from the browser's trace, not from a clock inside the page.
 
 import { holdProgram, Lab } from "../tests/browser/support/harness.mjs";
@@ -11,8 +11,8 @@ import { Learner } from "../tests/browser/support/learner.mjs";
 import { lessons as course } from "../tests/browser/support/lessons.mjs";
 import { stalls } from "./stalls.mjs";
 
-const say = (name, value) => console.log(`${name}\t${value}`);
-const at = (sorted, hundredths) => sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * hundredths) / 100))];
+const record = (name, value) => console.log(`${name}\t${value}`);
+const at = (sorted, percentile) => sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percentile) / 100))];
 const byNumber = (one, other) => one - other;
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -68,7 +68,7 @@ async function frame(lab) {
     await learner.speed.selectOption("1");
     await learner.play();
     const counted = page.getByText(/^Messages under way: \d+$/);
-    say("frame/messages", Number((await counted.innerText()).match(/\d+/)[0]));
+    record("frame/messages", Number((await counted.innerText()).match(/\d+/)[0]));
     // The panel that most people watch while time runs: keys, not a table of a hundred rows.
     await learner.open("Keys");
     const cdp = await page.context().newCDPSession(page);
@@ -78,10 +78,10 @@ async function frame(lab) {
       const events = await trace(cdp, FRAME_SECONDS);
       const script = perFrame(events, SCRIPT).sort(byNumber);
       const drawing = perFrame(events, DRAWING).sort(byNumber);
-      say(`${name}/median`, at(script, 50) / 1000);
-      say(`${name}/p95`, at(script, 95) / 1000);
-      say(`${name}/drawing-p95`, at(drawing, 95) / 1000);
-      say(`${name}/per-second`, script.length / FRAME_SECONDS);
+      record(`${name}/median`, at(script, 50) / 1000);
+      record(`${name}/p95`, at(script, 95) / 1000);
+      record(`${name}/drawing-p95`, at(drawing, 95) / 1000);
+      record(`${name}/per-second`, script.length / FRAME_SECONDS);
     }
   });
 }
@@ -130,9 +130,9 @@ async function jump(lab) {
       [EVENTS, JUMPS],
     );
     took.sort(byNumber);
-    say("jump/median", at(took, 50) / 1000);
-    say("jump/p95", at(took, 95) / 1000);
-    say("jump/worst", at(took, 100) / 1000);
+    record("jump/median", at(took, 50) / 1000);
+    record("jump/p95", at(took, 95) / 1000);
+    record("jump/worst", at(took, 100) / 1000);
   });
 }
 
@@ -181,18 +181,18 @@ async function firstLoad(lab, name, { network, slowdown }) {
 }
 
 async function load(lab) {
-  // In a game, time stands still.
+  // Skip scored lessons, because their clock doesn't start by itself.
   const lessons = course.filter(({ scored }) => !scored).map(({ name }) => name);
-  // The first load compresses the files for all others.
+  // A warm-up load makes the host compress the files before anything is timed.
   await firstLoad(lab, lessons[0], CABLE);
   const loads = [];
   for (const name of lessons) loads.push(await firstLoad(lab, name, CABLE));
   const biggest = loads.reduce((one, other) => (other.bytes > one.bytes ? other : one));
   const slow = await firstLoad(lab, lessons[loads.indexOf(biggest)], SLOW);
-  say("load/bytes", biggest.bytes);
-  say("load/text-slow", slow.text);
-  say("load/moves-slow", slow.moves);
-  say("load/moves", biggest.moves);
+  record("load/bytes", biggest.bytes);
+  record("load/text-slow", slow.text);
+  record("load/moves-slow", slow.moves);
+  record("load/moves", biggest.moves);
 }
 
 // Long runs
@@ -220,25 +220,25 @@ async function long(lab) {
     };
     await learner.play();
     const tenMinutes = await passes(600);
-    say("long/ten-minutes-bytes", await memory(page, cdp));
-    say("long/ten-minutes-seconds", tenMinutes);
+    record("long/ten-minutes-bytes", await memory(page, cdp));
+    record("long/ten-minutes-seconds", tenMinutes);
     const hour = 6 * tenMinutes;
     if (hour > 300) {
       console.log(`an hour in the page would take ${Math.round(hour)} s at its highest speed: not measured`);
       return;
     }
     await passes(3600);
-    say("long/hour-bytes", await memory(page, cdp));
-    say("long/hour-events", await learner.event());
+    record("long/hour-bytes", await memory(page, cdp));
+    record("long/hour-events", await learner.event());
   });
 }
 
-const KNOWN = { frame, jump, load, long, stalls: (lab) => stalls(lab, say) };
+const KNOWN = { frame, jump, load, long, stalls: (lab) => stalls(lab, record) };
 const words = process.argv.slice(2);
 const lab = await Lab.start({ good: true });
 try {
   for (const word of words) {
-    if (!(word in KNOWN)) throw new Error(`nothing is called ${word}: ${Object.keys(KNOWN).join(", ")}`);
+    if (!(word in KNOWN)) throw new Error(`unknown measurement ${word}; use ${Object.keys(KNOWN).join(", ")}`);
     await KNOWN[word](lab);
   }
 } finally {

@@ -1,4 +1,4 @@
-// The longest times for which much work keeps the page from doing anything else.
+// Measures how long heavy work blocks the page's main thread.
 
 import { until } from "../tests/browser/support/clock.mjs";
 import { come } from "../tests/browser/support/charts.mjs";
@@ -17,12 +17,12 @@ export async function watchStalls(page) {
   return () => page.evaluate(() => Math.max(...globalThis.stalls.splice(0, Infinity, 0)));
 }
 
-/// Measures each kind of work, and calls `say(name, seconds)`.
-export async function stalls(lab, say) {
+/// Measures each kind of work, and calls `record(name, seconds)`.
+export async function stalls(lab, record) {
   const during = async (name, page, work) => {
     const longest = await watchStalls(page);
     await work();
-    say(`stall/${name}`, (await longest()) / 1000);
+    record(`stall/${name}`, (await longest()) / 1000);
   };
   await sandbox(lab, {}, async (learner, page) => {
     const pastes = await copy(learner, "etcdctl put key# value#", 300_000);

@@ -1,4 +1,4 @@
-//! What clients and faults do while it is measured.
+//! Workloads for the benchmarks: clients and faults.
 
 use lab_core::session::{Opening, Progress, Session};
 use sim::member::kv_core::PutRequest;
@@ -6,19 +6,19 @@ use sim::member::raft_core::NodeId;
 use sim::member::{Micros, Request};
 use sim::{Call, Cluster, Settings};
 
-/// How many different keys are written.
+/// Number of distinct keys that clients write.
 const KEYS: u64 = 100;
 
 /// A cluster with its leader elected.
 pub(crate) fn cluster(nodes: u8) -> Cluster {
     let mut cluster = Cluster::new(Settings { nodes, ..Settings::default() });
     while cluster.leader().is_none() {
-        cluster.step().expect("an election breaks nothing");
+        cluster.step().expect("an election violates no safety property");
     }
     cluster
 }
 
-/// A client that writes every so often, straight into a cluster.
+/// A client that writes at a fixed interval, directly to a cluster.
 pub(crate) struct Writer {
     every: Micros,
     next: Micros,
@@ -30,7 +30,7 @@ impl Writer {
         Writer { every, next: Micros(0), written: 0 }
     }
 
-    /// Writes, if it is time.
+    /// Sends a write if one is due.
     pub(crate) fn act(&mut self, cluster: &mut Cluster) {
         if cluster.now() < self.next {
             return;
@@ -52,11 +52,11 @@ impl Writer {
 /// A session with its leader elected.
 pub(crate) fn session(nodes: u8) -> Session {
     let setup = "until leader".to_owned();
-    Session::new(Opening { nodes, setup, ..Opening::default() }).expect("a good set-up")
+    Session::new(Opening { nodes, setup, ..Opening::default() }).expect("the set-up is valid")
 }
 
-/// A learner who never rests: a line every second of virtual time, three writes to two reads; each
-/// minute a node crashes and comes back, every five minutes two nodes are cut off for a while.
+/// A simulated learner who enters a line every virtual second: three writes for every two reads.
+/// A node crashes and restarts every minute, and two nodes are cut off every five minutes.
 pub(crate) struct Learner {
     second: u64,
 }
@@ -71,7 +71,7 @@ impl Learner {
         let until = self.second * 1_000_000;
         while session.advance(until, 10_000) == Progress::Pending {}
         for line in lines(self.second) {
-            session.act(&line).expect("a good line");
+            session.act(&line).expect("the line is valid");
         }
         self.second += 1;
     }

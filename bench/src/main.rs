@@ -1,11 +1,9 @@
-//! What `cargo xtask bench` measures of simulator and session: the same code natively and, built
-//! with the page's own profile and flags, in WebAssembly.
+//! Benchmarks of the simulator and the session, for `cargo xtask bench`. The same code runs
+//! natively and in WebAssembly, where it is built with the page's profile and flags.
 //!
-//! A [`Host`] is where it runs: it has a clock, knows how much memory is used, and takes figures,
-//! each a name and a number. `simulator` measures events a second, `seek` time travel,
-//! `elections` those of lesson 4, `puts` what a line costs early and late in a long session, `memory`
-//! what an hour costs and what a checkpoint does, `load` is what clients and faults do meanwhile.
-//! Tables, floors and targets are not here but in `xtask/src/bench.rs`.
+//! A [`Host`] provides the clock and the memory usage, and receives the figures. `load` has the
+//! shared workloads, and every other module is a benchmark. Tables, floors and targets are in
+//! `xtask/src/bench/tables.rs`.
 //!
 //! Natively: `cargo run --profile bench -p bench -- simulator` prints lines `name TAB value`.
 
@@ -16,19 +14,19 @@ mod puts;
 mod seek;
 mod simulator;
 
-/// Where it runs.
+/// Environment that a benchmark runs in.
 trait Host {
-    /// Seconds since some moment.
+    /// Monotonic time in seconds.
     fn seconds(&self) -> f64;
 
-    /// Bytes of memory that the program holds; none where that cannot be told.
+    /// Memory usage in bytes, if the platform reports it.
     fn bytes(&self) -> Option<f64>;
 
-    /// Takes a figure.
-    fn say(&self, name: &str, value: f64);
+    /// Records a measured figure.
+    fn record(&self, name: &str, value: f64);
 }
 
-/// Measures what a word stands for. False if there is no such word.
+/// Runs the benchmark with this name. Returns false if the name is unknown.
 fn measure(what: &str, host: &dyn Host) -> bool {
     match what {
         "simulator" => simulator::measure(host),
@@ -63,7 +61,7 @@ mod native {
 
     use crate::Host;
 
-    /// This process.
+    /// The native process as a host.
     pub(crate) struct Native {
         start: Instant,
     }
@@ -79,7 +77,7 @@ mod native {
             self.start.elapsed().as_secs_f64()
         }
 
-        /// What of the process is in memory, where Linux tells.
+        /// Resident set size, on Linux only.
         fn bytes(&self) -> Option<f64> {
             let status = std::fs::read_to_string("/proc/self/status").ok()?;
             let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
@@ -87,7 +85,7 @@ mod native {
             Some(kilobytes * 1024.0)
         }
 
-        fn say(&self, name: &str, value: f64) {
+        fn record(&self, name: &str, value: f64) {
             println!("{name}\t{value}");
         }
     }
@@ -109,7 +107,7 @@ mod in_javascript {
         fn bytes(this: &JavaScript) -> f64;
 
         #[wasm_bindgen(method)]
-        fn say(this: &JavaScript, name: &str, value: f64);
+        fn record(this: &JavaScript, name: &str, value: f64);
     }
 
     impl crate::Host for JavaScript {
@@ -121,13 +119,13 @@ mod in_javascript {
             Some(self.bytes())
         }
 
-        fn say(&self, name: &str, value: f64) {
-            self.say(name, value);
+        fn record(&self, name: &str, value: f64) {
+            self.record(name, value);
         }
     }
 
-    /// What JavaScript calls. False if there is nothing of that name.
-    #[allow(unreachable_pub, reason = "JavaScript is who reaches it")]
+    /// Entry point for JavaScript. Returns false if the benchmark's name is unknown.
+    #[allow(unreachable_pub, reason = "JavaScript calls it")]
     #[wasm_bindgen]
     pub fn measure(what: &str, host: &JavaScript) -> bool {
         crate::measure(what, host)

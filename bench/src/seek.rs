@@ -1,4 +1,4 @@
-//! How long a seek takes, back or forth, within 100,000 events of a session with faults and clients.
+//! Measures seeks in both directions, within 100,000 events of a session with faults and clients.
 
 use crate::Host;
 use crate::load::{self, Learner};
@@ -6,7 +6,7 @@ use crate::load::{self, Learner};
 const EVENTS: u64 = 100_000;
 const SEEKS: u64 = 400;
 
-/// Half of all seeks, 95 of 100, and all of them took no longer than this, in seconds.
+/// Records the median, the 95th percentile and the maximum of the seek times, in seconds.
 pub(crate) fn measure(host: &dyn Host) {
     let mut session = load::session(7);
     let mut learner = Learner::new(&session);
@@ -20,13 +20,13 @@ pub(crate) fn measure(host: &dyn Host) {
             let start = host.seconds();
             session.seek(target);
             let seconds = host.seconds() - start;
-            assert!(session.seq() >= target, "it got there");
+            assert!(session.seq() >= target, "the seek stopped before its target");
             seconds
         })
         .collect();
     took.sort_by(f64::total_cmp);
-    let at = |hundredths: usize| took[(took.len() * hundredths / 100).min(took.len() - 1)];
-    host.say("seek/median", at(50));
-    host.say("seek/p95", at(95));
-    host.say("seek/worst", at(100));
+    let at = |percentile: usize| took[(took.len() * percentile / 100).min(took.len() - 1)];
+    host.record("seek/median", at(50));
+    host.record("seek/p95", at(95));
+    host.record("seek/worst", at(100));
 }

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Cuts the page's fonts out of the published ones and writes static/fonts/*.woff2 and static/css/fonts.css.
+"""Subsets the published fonts, and writes static/fonts/*.woff2 and static/css/fonts.css.
 
-Run it after a change of SIGNS or LATIN below; see static/fonts/README.md for the commands. Its output is
+Run it after you change SIGNS or LATIN below; see static/fonts/README.md for the commands. Its output is
 checked in, so that neither a build nor a test needs Python.
 
 Each face keeps one axis (weight, 400 to 700); the optical size is pinned to where the page uses the face.
-Of the OpenType features only what the page uses stays: no ligatures in code, since `->` must look like what
-was typed.
+Only the OpenType features that the page uses are kept. Code has no ligatures, so that `->` looks as it was
+typed.
 """
 
 import io
@@ -26,16 +26,16 @@ LATIN = [*range(0x20, 0x7F), 0xA0, *[ord(c) for c in "§©«°±²³´µ¶·»¹
 # Punctuation and signs of the prose, of the interface, and of the stage's marks.
 SIGNS = [ord(c) for c in "–—‘’‚“”„†•…′″‹›€−×←↑→↓↔≈≠≤≥∞√✓✗✕▶●○◆◇■□"]
 BOXES = [ord(c) for c in "─│┌┐└┘├┤┬┴┼█░"]
-# What the prose's one slanted weight needs.
+# Characters of the italic face.
 SLANTED = [*range(0x20, 0x7F), 0xA0, *[ord(c) for c in "‘’“”–—…−×éöüä"]]
 
 TEXT = ["kern", "mark", "mkmk", "ccmp", "locl"]
 
 
 class Face:
-    """One file to be cut: from which font, with what kept of its axes, characters and features.
+    """One output file: its source font, and the axes, characters and features to keep.
 
-    `reserved` names the cut font anew where the licence reserves the name of the published one.
+    `reserved` is the subset's new name, for fonts whose licence reserves the original name.
     """
 
     def __init__(self, file, family, style, source, pins, keep, features, reserved=None):
@@ -72,8 +72,8 @@ MONO_SIGNS = Face(
 )
 FACES = [SERIF, SERIF_ITALIC, SANS, MONO, MONO_SIGNS]
 
-# What stands in until a face has arrived: (face, the system's fonts by name, a free font of the same
-# widths to measure). Several, since machines differ; a family whose local fonts are absent is skipped.
+# Fallbacks until a face has loaded: (face, system font names, a free font with the same widths to measure).
+# Machines differ, so there are several. Browsers skip a family whose local fonts are missing.
 FALLBACKS = [
     (SERIF, ["Georgia", "Gelasio"], "@fontsource/gelasio/files/gelasio-latin-400-normal.woff2"),
     (
@@ -108,7 +108,7 @@ CSS_HEAD = """\
 
 
 def cut(face):
-    """The face as a small woff2, and as a font for measuring."""
+    """Returns the face's subset as woff2, and as a font for measuring."""
     font = TTFont(PACKAGES / face.source)
     options = subset.Options()
     options.layout_features = face.features
@@ -132,7 +132,7 @@ def cut(face):
 
 
 def metrics(font):
-    """Ascent, descent and line gap as browsers read them, as parts of an em."""
+    """Ascent, descent and line gap as browsers read them, in ems."""
     em, os2, hhea = font["head"].unitsPerEm, font["OS/2"], font["hhea"]
     if os2.fsSelection & (1 << 7):
         lines = (os2.sTypoAscender, -os2.sTypoDescender, os2.sTypoLineGap)
@@ -173,7 +173,7 @@ def face_rule(family, style, weight, file, codes):
 
 
 def fallback_rule(family, names, ours, theirs):
-    """An @font-face rule that dresses a system font in our widths and line heights."""
+    """An @font-face rule that adjusts a system font to our widths and line heights."""
     adjust = width(ours) / width(theirs)
     ascent, descent, gap = (line / adjust for line in metrics(ours))
     local = ", ".join(f'local("{name}")' for name in names)
@@ -197,7 +197,7 @@ def stylesheet(fonts):
         weight = "400" if face is SERIF_ITALIC else "400 700"
         codes = have[face] & set(face.keep)
         if face is MONO_SIGNS:
-            # Of two faces with one character the later rule wins: a minus sign must not load this file.
+            # If two faces have a character, the later rule wins. A minus sign must not load this file.
             codes -= have[MONO]
         css += face_rule(face.family, face.style, weight, face.file, codes)
     # Signs that a face lacks are borrowed, so that they look alike on every machine.
@@ -212,7 +212,7 @@ def stylesheet(fonts):
 
 
 def main():
-    """Cuts every face, and says how big each became."""
+    """Subsets every face, and prints its size."""
     (STATIC / "css").mkdir(parents=True, exist_ok=True)
     fonts, total = {}, 0
     for face in FACES:

@@ -1,4 +1,4 @@
-//! An archive with the command `lab` and the built page, for people without Rust.
+//! Packs an archive with the command `lab` and the built page, for people without Rust.
 
 use std::fs;
 use std::path::Path;
@@ -8,10 +8,10 @@ use anyhow::{Context, Result, bail};
 use crate::command::{ask, cargo, command, root, run};
 use crate::package::copy;
 
-/// The project's own README is for people with its source.
+/// The archive's README. The project's own one assumes a source checkout.
 const README: &str = include_str!("archive-readme.txt");
 
-/// Packs `lab` for this machine, with the page that `cargo xtask build` left, into
+/// Packs `lab` for this machine, with the page from `cargo xtask build`, into
 /// `target/raft-lab-MACHINE.tar.gz`, or `.zip` on Windows.
 ///
 /// # Errors
@@ -49,7 +49,7 @@ pub(crate) fn archive() -> Result<()> {
     Ok(())
 }
 
-/// What `lab` is compiled for, as in `x86_64-unknown-linux-gnu`.
+/// The host's target triple, such as `x86_64-unknown-linux-gnu`.
 fn machine() -> Result<String> {
     let about = ask(command("rustc").arg("-vV")).context("`rustc -vV` failed")?;
     let host = about.lines().find_map(|line| line.strip_prefix("host: "));

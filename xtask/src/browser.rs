@@ -1,4 +1,4 @@
-//! The page in real browsers: Node's packages, Chromium and Firefox, and the tests in `tests/browser/`.
+//! Finds or installs the browsers and Node's packages, and runs the tests in `tests/browser/`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -23,12 +23,12 @@ pub(crate) fn project(stage: &mut Stage, name: &str, profile: Profile) -> Result
     stage.run(playwright(name, profile)?.env("CHROME", chromium()?))
 }
 
-/// Runs the few tests that say whether the page works in Firefox. Without one, they are skipped.
+/// Runs the Firefox smoke tests, or skips them if Firefox is missing.
 ///
 /// # Errors
-/// Node is missing, what `FIREFOX` names does not run, or a test fails.
+/// Node is missing, the browser in `FIREFOX` doesn't run, or a test fails.
 pub(crate) fn firefox(stage: &mut Stage) -> Result<()> {
-    match named("FIREFOX")?.map_or_else(some_firefox, Ok) {
+    match named("FIREFOX")?.map_or_else(find_firefox, Ok) {
         Ok(firefox) => {
             stage.run(playwright("firefox", Profile::Release)?.env("FIREFOX", firefox))?
         }
@@ -39,28 +39,28 @@ pub(crate) fn firefox(stage: &mut Stage) -> Result<()> {
     Ok(())
 }
 
-/// Runs the few tests that say whether the page works in Safari's engine. Only Debian has it with a
-/// driver; elsewhere they are skipped.
+/// Runs the smoke tests in WebKit, Safari's engine. They need Debian's WebKit driver, and are
+/// skipped elsewhere.
 ///
 /// # Errors
-/// Node is missing, what `WEBKIT` names is not there, or a test fails.
+/// Node is missing, the file in `WEBKIT` doesn't exist, or a test fails.
 pub(crate) fn webkit(stage: &mut Stage) -> Result<()> {
     let webkit = match std::env::var_os("WEBKIT").map(PathBuf::from) {
         Some(named) if named.is_file() => Ok(named),
-        Some(named) => bail!("WEBKIT names {}, which is not there", named.display()),
-        None => some_webkit(),
+        Some(named) => bail!("WEBKIT names {}, which doesn't exist", named.display()),
+        None => find_webkit(),
     };
     match webkit {
         Ok(webkit) => stage.run(playwright("webkit", Profile::Release)?.env("WEBKIT", webkit))?,
-        Err(why) => stage.skip(&format!("there is no WebKit: {why:#}")),
+        Err(why) => stage.skip(&format!("WebKit is missing: {why:#}")),
     }
     Ok(())
 }
 
-/// Lints all JavaScript, and checks the types of what the page loads.
+/// Lints all JavaScript, and type-checks the page's scripts.
 ///
 /// # Errors
-/// Node is missing, or something is found.
+/// Node is missing, or a check reports a problem.
 pub(crate) fn lint(stage: &mut Stage) -> Result<()> {
     packages(&folder())?;
     let tool = |path: &str| {
@@ -71,17 +71,17 @@ pub(crate) fn lint(stage: &mut Stage) -> Result<()> {
     let mut eslint = tool("eslint/bin/eslint.js");
     eslint.arg("--config").arg(folder().join("eslint.config.mjs"));
     stage.run(eslint.args(["bench", "crates", "static", "tests"]))?;
-    // A service worker has other globals than a page.
+    // A service worker has different globals from a page.
     for project in ["tsconfig.json", "tsconfig.worker.json"] {
         stage.run(tool("typescript/bin/tsc").arg("--project").arg(folder().join(project)))?;
     }
     Ok(())
 }
 
-/// Takes pictures of every view of the built page, or of those whose names begin so.
+/// Takes screenshots of all views of the release page, or of those that `views` selects by prefix.
 ///
 /// # Errors
-/// Node or a browser is missing, or a view does not come about.
+/// Node or a browser is missing, or a view can't be set up.
 pub(crate) fn screens(views: &[&str]) -> Result<()> {
     page::release_if_changed(run)?;
     run(node()?.arg(folder().join("support/screens.mjs")).args(views))
@@ -119,7 +119,7 @@ fn folder() -> PathBuf {
     root().join("tests/browser")
 }
 
-/// Node, with packages, browser and built page at hand, to be told what to run.
+/// Creates a Node command with the packages, the browser and the release page set up.
 ///
 /// # Errors
 /// Node or a browser is missing.
@@ -142,7 +142,7 @@ fn playwright(project: &str, profile: Profile) -> Result<Command> {
     Ok(node)
 }
 
-/// Installs the packages that the lock file names, unless they are there already.
+/// Installs the packages that the lock file names, unless they are up to date.
 fn packages(dir: &Path) -> Result<()> {
     tools::node("the browser tests")?;
     let modified = |file: &str| fs::metadata(dir.join(file)).and_then(|data| data.modified()).ok();
@@ -157,7 +157,7 @@ fn packages(dir: &Path) -> Result<()> {
         .context("the packages of the browser tests cannot be installed")
 }
 
-/// A Chromium that runs: named by `CHROME`, on PATH, where its installers put it, or installed now.
+/// Finds Chromium in `CHROME`, on PATH or in its usual folders, or else installs it.
 fn chromium() -> Result<PathBuf> {
     const HOW: &str = "the browser tests need Chromium or Chrome: install one (on Debian \
                        `sudo apt-get install chromium`), or name it in CHROME";
@@ -180,14 +180,14 @@ fn chromium() -> Result<PathBuf> {
     installed(NAMES).context("Chromium was installed but does not run")
 }
 
-/// The oldest Firefox with which the tests were tried: older ones speak less of WebDriver BiDi.
+/// Oldest tested Firefox version. Older ones support less of WebDriver BiDi.
 const OLDEST_FIREFOX: u32 = 153;
 
-/// A Firefox that runs and is new enough: on PATH, where its installers put it, or installed now.
+/// Finds Firefox on PATH or in its usual folders, or else installs it.
 ///
 /// # Errors
-/// There is none.
-fn some_firefox() -> Result<PathBuf> {
+/// Firefox can't be installed, or is too old.
+fn find_firefox() -> Result<PathBuf> {
     const NAMES: &[&str] = &[
         "firefox",
         "firefox-esr",
@@ -204,11 +204,11 @@ fn some_firefox() -> Result<PathBuf> {
     }
 }
 
-/// Debian's small browser around WebKit, with its driver and a screen for it, installed now if need be.
+/// Finds or installs Debian's WebKit MiniBrowser, with its driver and a virtual display.
 ///
 /// # Errors
-/// They cannot be installed.
-fn some_webkit() -> Result<PathBuf> {
+/// A package can't be installed.
+fn find_webkit() -> Result<PathBuf> {
     let find = || {
         let folders = fs::read_dir("/usr/lib").into_iter().flatten().flatten();
         let mut found = folders.map(|folder| folder.path().join("webkit2gtk-4.1/MiniBrowser"));
@@ -216,38 +216,38 @@ fn some_webkit() -> Result<PathBuf> {
     };
     let is_complete = || {
         let programs = ["WebKitWebDriver", "xvfb-run"];
-        programs.iter().all(|name| whole_path(Path::new(name)).is_some())
+        programs.iter().all(|name| absolute_path(Path::new(name)).is_some())
     };
     if find().is_none() || !is_complete() {
         for package in ["webkit2gtk-driver", "xvfb", "xauth"] {
             install(package)?;
         }
     }
-    find().filter(|_| is_complete()).context("WebKit was installed, but is not there")
+    find().filter(|_| is_complete()).context("WebKit was installed, but can't be found")
 }
 
 /// The browser that an environment variable names.
 ///
 /// # Errors
-/// It names something that does not run.
+/// The named program doesn't run.
 fn named(variable: &str) -> Result<Option<PathBuf>> {
     let Some(browser) = std::env::var_os(variable).filter(|name| !name.is_empty()) else {
         return Ok(None);
     };
     let browser = PathBuf::from(browser);
-    match whole_path(&browser) {
+    match absolute_path(&browser) {
         Some(path) if runs(&path) => Ok(Some(path)),
         Some(_) | None => bail!("{variable} names {}, which does not run", browser.display()),
     }
 }
 
-/// The first of these programs that is there and runs.
+/// The first of these programs that exists and runs.
 fn installed(names: &[&str]) -> Option<PathBuf> {
-    names.iter().filter_map(|name| whole_path(Path::new(name))).find(|path| runs(path))
+    names.iter().filter_map(|name| absolute_path(Path::new(name))).find(|path| runs(path))
 }
 
-/// Where a program stands, looked up in PATH if it is only named: Playwright does not look there.
-fn whole_path(program: &Path) -> Option<PathBuf> {
+/// Absolute path of a program. Looks up a bare name in PATH, because Playwright doesn't.
+fn absolute_path(program: &Path) -> Option<PathBuf> {
     if program.components().count() > 1 {
         return std::path::absolute(program).ok();
     }
@@ -260,7 +260,7 @@ fn runs(browser: &Path) -> bool {
     if cfg!(windows) { browser.is_file() } else { version_of(browser).is_some() }
 }
 
-/// Installs Debian's package, where that is possible without asking anybody.
+/// Installs a Debian package, if that needs no password.
 fn install(package: &str) -> Result<()> {
     if ask(Command::new("apt-get").arg("--version")).is_none() {
         bail!("there is no apt-get to install {package} with");
@@ -286,14 +286,13 @@ fn install(package: &str) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// A bare name is looked up in PATH, a path is taken as it is, and both come out whole.
     #[test]
-    fn programs_are_found() {
+    fn resolves_names_and_paths_to_absolute_paths() {
         let name = if cfg!(windows) { "cargo.exe" } else { "cargo" };
-        let cargo = whole_path(Path::new(name)).unwrap();
+        let cargo = absolute_path(Path::new(name)).unwrap();
         assert!(cargo.is_absolute() && cargo.ends_with(name), "{}", cargo.display());
-        assert_eq!(whole_path(&cargo), Some(cargo));
-        assert!(whole_path(Path::new("a/chrome")).is_some_and(|path| path.is_absolute()));
-        assert_eq!(whole_path(Path::new("no-such-program-anywhere")), None);
+        assert_eq!(absolute_path(&cargo), Some(cargo));
+        assert!(absolute_path(Path::new("a/chrome")).is_some_and(|path| path.is_absolute()));
+        assert_eq!(absolute_path(Path::new("no-such-program-anywhere")), None);
     }
 }

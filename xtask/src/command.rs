@@ -1,5 +1,5 @@
-//! Running other programs: from the repository's root, with a time limit, and ended with all that
-//! they started.
+//! Runs other programs from the repository's root. A program that exceeds its time limit is killed
+//! with all its descendants.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-/// Time after which a program that may be silent is reported as still running.
+/// Interval between notices that a silent program is still running.
 const REPORT_EVERY: Duration = Duration::from_secs(30);
 
 /// Cargo's options for all packages. Another selection would change the features of dependencies,
@@ -19,8 +19,8 @@ pub(crate) const WORKSPACE: &str = "--workspace --features xtask/pages";
 
 /// The root of the checkout that cargo was called in.
 ///
-/// Asked for when it runs: checkouts that share a target folder share this program too, and what was
-/// compiled in would name whichever built it last.
+/// Looked up at run time: checkouts with a shared target folder also share this binary, so a
+/// compiled-in path could belong to another checkout.
 pub(crate) fn root() -> PathBuf {
     let package = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let package = package.unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
@@ -32,15 +32,15 @@ pub(crate) fn target() -> PathBuf {
     root().join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
-/// A program in a folder of [`target`], such as `debug`.
+/// Path of a program in a subfolder of [`target`], such as `debug`.
 pub(crate) fn program(folder: &str, name: &str) -> PathBuf {
     target().join(folder).join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
 }
 
-/// `program`, to be run from the root.
+/// Creates a command that runs `program` from the repository's root.
 ///
-/// What the cargo that runs us put into the environment is taken out: build scripts watch some of
-/// it, and would run again whenever cargo is called from here and from a shell in turn.
+/// Removes the variables that the parent cargo set. Build scripts watch some of them, and would
+/// rerun whenever calls from xtask and from a shell alternate.
 pub(crate) fn command(program: impl AsRef<Path>) -> Command {
     let mut command = Command::new(program.as_ref());
     command.current_dir(root());
@@ -54,7 +54,7 @@ pub(crate) fn command(program: impl AsRef<Path>) -> Command {
     command
 }
 
-/// `cargo` with these arguments, separated by blanks.
+/// `cargo` with these arguments, separated by spaces.
 pub(crate) fn cargo(arguments: &str) -> Command {
     let mut cargo = command("cargo");
     cargo.args(arguments.split_whitespace());
@@ -66,13 +66,13 @@ pub(crate) fn cargo_test(arguments: &str) -> Command {
     cargo(&format!("test {WORKSPACE} {arguments}"))
 }
 
-/// The command as one would type it.
+/// Formats a command as a shell line, for messages.
 pub(crate) fn typed(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
 }
 
-/// Says that a program is still at work.
+/// Prints a notice that a program is still running.
 fn report(command: &Command, start: Instant) {
     let name = Path::new(command.get_program()).file_name().unwrap_or_default().display();
     let verb = command.get_args().next().map(Path::new).and_then(Path::file_name);
@@ -80,10 +80,10 @@ fn report(command: &Command, start: Instant) {
     println!("   … `{name} {verb}` is still running after {seconds} s");
 }
 
-/// Runs it to its end, its output passing through.
+/// Runs a command to completion, with inherited output.
 ///
 /// # Errors
-/// It cannot be started, or ends with a status other than 0.
+/// The command can't start, or exits with a non-zero status.
 pub(crate) fn run(command: &mut Command) -> Result<()> {
     let mut child = command.spawn().with_context(|| format!("cannot run `{}`", typed(command)))?;
     let (start, (send, ended)) = (Instant::now(), mpsc::channel());
@@ -100,24 +100,24 @@ pub(crate) fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// What it writes to standard output, or nothing if it is missing or fails.
+/// Returns a command's standard output, or `None` if the program is missing or fails.
 pub(crate) fn ask(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Runs it within `limit`; each line of standard output goes to `see`.
+/// Runs a command with a time limit, and passes each line of its standard output to `on_line`.
 ///
 /// # Errors
-/// It cannot be started, ends with a status other than 0, or takes too long: then it is ended with
-/// all that it started.
+/// The command can't start, exits with a non-zero status, or times out. A timeout kills it with all
+/// its descendants.
 pub(crate) fn watch(
     command: &mut Command,
     limit: Duration,
-    see: &mut dyn FnMut(&str),
+    on_line: &mut dyn FnMut(&str),
 ) -> Result<()> {
     let start = Instant::now();
-    let (end, mut heard) = (start + limit, start);
+    let (end, mut last_output) = (start + limit, start);
     let mut child = command
         .stdout(Stdio::piped())
         .spawn()
@@ -134,20 +134,20 @@ pub(crate) fn watch(
     loop {
         match lines.recv_timeout(Duration::from_millis(200)) {
             Ok(line) => {
-                see(&String::from_utf8_lossy(&line));
-                heard = Instant::now();
+                on_line(&String::from_utf8_lossy(&line));
+                last_output = Instant::now();
             }
             Err(RecvTimeoutError::Disconnected) => break,
-            // What it left running may hold the pipe open; that is no reason to wait.
+            // Don't wait for leftover child processes that keep the pipe open.
             Err(RecvTimeoutError::Timeout) if child.try_wait()?.is_some() => break,
             Err(RecvTimeoutError::Timeout) => {}
         }
-        if heard.elapsed() > REPORT_EVERY {
+        if last_output.elapsed() > REPORT_EVERY {
             report(command, start);
-            heard = Instant::now();
+            last_output = Instant::now();
         }
         if Instant::now() > end {
-            end_with_descendants(&mut child);
+            kill_with_descendants(&mut child);
             bail!("`{}` took longer than {} s", typed(command), limit.as_secs());
         }
     }
@@ -158,8 +158,8 @@ pub(crate) fn watch(
     Ok(())
 }
 
-/// Ends a child and everything below it: cargo's tests and a browser would otherwise live on.
-fn end_with_descendants(child: &mut Child) {
+/// Kills a child and its descendants. Otherwise, cargo's tests or a browser would keep running.
+fn kill_with_descendants(child: &mut Child) {
     if cfg!(windows) {
         let id = child.id().to_string();
         let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &id]).output();
@@ -194,18 +194,16 @@ fn descendants(table: &str, ancestor: u32) -> Vec<u32> {
 mod tests {
     use super::*;
 
-    /// Ending a stage ends grandchildren too, and nothing else.
     #[test]
-    fn descendants_are_found_at_any_depth() {
+    fn finds_descendants_at_any_depth() {
         let table = "  1 0\n 10 1\n 11 10\n 12 11\n 20 1\n";
         assert_eq!(descendants(table, 10), [11, 12]);
         assert!(descendants(table, 20).is_empty());
     }
 
-    /// A program that hangs is ended at its limit, and that is an error.
     #[test]
     #[cfg(unix)]
-    fn a_limit_ends_a_hanging_program() {
+    fn kills_a_program_at_its_time_limit() {
         let mut hang = Command::new("sh");
         hang.args(["-c", "exec tail -f /dev/null"]);
         let result = watch(&mut hang, Duration::ZERO, &mut |_| {});

@@ -1,4 +1,4 @@
-//! The element `<raft-lab>` with all that it loads, as an npm package.
+//! Packs the element `<raft-lab>` and the files it loads as an npm package.
 
 use std::fs;
 use std::path::Path;
@@ -36,7 +36,7 @@ pub(crate) fn package() -> Result<()> {
     for licence in ["LICENSE-APACHE", "LICENSE-MIT"] {
         fs::copy(root().join(licence), folder.join(licence))?;
     }
-    // MkDocs would take a README.md for a second index.html.
+    // MkDocs would treat a README.md as a second index.html.
     fs::write(folder.join("README"), README)?;
     fs::write(folder.join("package.json"), manifest(env!("CARGO_PKG_VERSION")))?;
     run(command(if cfg!(windows) { "npm.cmd" } else { "npm" })

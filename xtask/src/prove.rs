@@ -1,8 +1,8 @@
-//! `cargo xtask prove`: the long runs that `docs/proof.md` explains; what they show is written into `docs/results.md`.
+//! `cargo xtask prove`: runs the long tests of `docs/proof.md`, and updates `docs/results.md`.
 //!
-//! What `test` does in minutes on every change is done here with numbers that show something:
-//! schedules, seeds, points and histories are counted, and each stage fails if it counts fewer than
-//! it was asked for. What simulates is built for speed (profile `bench`).
+//! These are large versions of the checks in `cargo xtask test`. Each stage counts its schedules,
+//! seeds, points or histories, and fails if there are too few. The simulator is built for speed,
+//! with the profile `bench`.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -15,20 +15,20 @@ use crate::stages::{Skips, Stage, Stages};
 use crate::suite::{self, SEEDS};
 use crate::{browser, etcd};
 
-/// Schedules of the lockstep; of 500 steps each, its default.
+/// Number of lockstep schedules, with 500 steps each.
 const SCHEDULES: u64 = 10_000;
-/// Points in time from which copies must go on identically; of clusters, and of sessions.
+/// Number of points at which a cluster or a session is copied and must continue identically.
 const POINTS: u64 = 10_000;
-/// Histories judged by our linearizability tester and by stateright's.
+/// Number of histories that both our linearizability checker and stateright's judge.
 const HISTORIES: u64 = 10_000;
-/// Command lines for the parser of etcdctl's words.
+/// Number of random command lines for the etcdctl parser.
 const LINES: u64 = 1_000_000;
-/// Operations that the store and a real etcd do alike.
+/// Number of operations that run on both the store and a real etcd.
 const OPERATIONS: u64 = 100_000;
-/// Minutes of fuzzing, if nobody says how many.
+/// Default fuzzing time, in minutes.
 const MINUTES: u64 = 30;
 
-/// What was asked for.
+/// Command-line options of `prove`.
 #[derive(Debug, PartialEq, Eq)]
 struct Options<'a> {
     only: Vec<&'a str>,
@@ -36,23 +36,24 @@ struct Options<'a> {
 }
 
 impl<'a> Options<'a> {
-    /// Reads names of stages and `--minutes M`.
+    /// Parses stage names and `--minutes M`.
     ///
     /// # Errors
-    /// Another option, or minutes that are no number.
+    /// An option is unknown, or the minutes aren't a positive number.
     fn parse(arguments: &[&'a str]) -> Result<Options<'a>> {
         let mut options = Options { only: Vec::new(), minutes: MINUTES };
         let mut rest = arguments.iter();
         while let Some(argument) = rest.next() {
             match *argument {
                 "--minutes" => {
-                    let given = rest.next().context("--minutes: how many?")?;
+                    let given = rest.next().context("--minutes needs a number")?;
                     let minutes = given.parse().ok().filter(|&minutes| minutes > 0);
-                    options.minutes =
-                        minutes.with_context(|| format!("--minutes: not `{given}`"))?;
+                    options.minutes = minutes.with_context(|| {
+                        format!("--minutes needs a positive number, not `{given}`")
+                    })?;
                 }
                 option if option.starts_with('-') => {
-                    anyhow::bail!("prove knows stages and --minutes M, not `{option}`");
+                    anyhow::bail!("unknown option `{option}`; use stage names or --minutes M");
                 }
                 stage => options.only.push(stage),
             }
@@ -61,10 +62,10 @@ impl<'a> Options<'a> {
     }
 }
 
-/// All long runs, or those whose names begin with one of the words.
+/// Runs all long tests, or those that the arguments select by prefix.
 ///
 /// # Errors
-/// Wrong arguments; what fails is told in the table.
+/// An argument is invalid. Failed stages appear in the summary table instead.
 pub(crate) fn prove(arguments: &[&str]) -> Result<ExitCode> {
     let Options { only, minutes } = Options::parse(arguments)?;
     let mut stages = Stages::new(&only);
@@ -98,38 +99,39 @@ pub(crate) fn prove(arguments: &[&str]) -> Result<ExitCode> {
     Ok(stages.finish(Skips::Allowed))
 }
 
-/// What the stages have shown, for `docs/results.md`.
+/// Formats the results of the stages that passed, for `docs/results.md`.
 fn sections(stages: &Stages) -> Vec<Section> {
-    let said = stages.told().filter(|(_, _, told)| !told.is_empty());
-    said.map(|(name, took, told)| Section {
-        command: format!("cargo xtask prove {name}"),
-        body: format!("{:.0} s.\n\n```\n{}\n```", took.as_secs_f64(), told.join("\n")),
-    })
-    .collect()
+    let reported = stages.results().filter(|(_, _, lines)| !lines.is_empty());
+    reported
+        .map(|(name, took, lines)| Section {
+            command: format!("cargo xtask prove {name}"),
+            body: format!("{:.0} s.\n\n```\n{}\n```", took.as_secs_f64(), lines.join("\n")),
+        })
+        .collect()
 }
 
-/// raft-core beside the crate `raft`, step by step.
+/// Compares raft-core with the crate `raft`, step by step.
 fn lockstep(stage: &mut Stage) -> Result<()> {
     let mut test = cargo("test --profile bench -p raft-core --test lockstep -- --nocapture");
     test.env("LOCKSTEP_SCHEDULES", SCHEDULES.to_string());
     stage.count(&mut test, SCHEDULES, "schedules of")
 }
 
-/// Our linearizability tester beside stateright's.
+/// Compares our linearizability checker with stateright's.
 fn linearizability(stage: &mut Stage) -> Result<()> {
     let mut test = cargo("test --profile bench -p histories -- --nocapture against_stateright");
     test.env("RAFT_LAB_HISTORIES", HISTORIES.to_string());
     stage.count(&mut test, HISTORIES, "histories:")
 }
 
-/// Random and mutated command lines of etcdctl, and lines of its standard input.
+/// Parses random and mutated command lines and standard input of etcdctl.
 fn lines(stage: &mut Stage) -> Result<()> {
     let mut test = cargo("test --profile bench -p etcdctl --lib random_lines -- --nocapture");
     test.env("RAFT_LAB_LINES", LINES.to_string());
     stage.count(&mut test, LINES, "random lines:")
 }
 
-/// Copies of clusters and of sessions go on as the originals do.
+/// Checks that copies of clusters and sessions continue like the originals.
 fn time_travel(stage: &mut Stage) -> Result<()> {
     let tests = "-p sim --test cluster -p lab --test time_travel";
     let names = "determinism:: every_way_back";
@@ -138,14 +140,14 @@ fn time_travel(stage: &mut Stage) -> Result<()> {
     stage.count(&mut test, 2 * POINTS, "points of")
 }
 
-/// Every order of every lesson's goals, and typing through the lessons on every screen.
+/// Reaches each lesson's goals in every order, and types through the lessons at every screen size.
 fn readers(stage: &mut Stage) -> Result<()> {
     let mut orders = cargo("test --profile bench -p lessons --test readers");
     stage.run(orders.env("RAFT_LAB_ALL_ORDERS", "1"))?;
     browser::readers(stage)
 }
 
-/// As many seeds as there is time for, on all processors.
+/// Fuzzes for the given time, on all processors.
 fn fuzz(stage: &mut Stage, minutes: u64) -> Result<()> {
     stage.allow(Duration::from_secs(60 * minutes));
     let command = format!("run -q --profile bench -p lab -- fuzz --minutes {minutes}");
@@ -156,9 +158,8 @@ fn fuzz(stage: &mut Stage, minutes: u64) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// Stages and minutes come in any order; another option is an error, not a stage.
     #[test]
-    fn options_are_read() {
+    fn parses_stages_and_minutes_in_any_order() {
         let parsed = Options::parse(&["fuzz", "--minutes", "5", "lock"]).unwrap();
         assert_eq!(parsed, Options { only: vec!["fuzz", "lock"], minutes: 5 });
         assert_eq!(Options::parse(&[]).unwrap().minutes, MINUTES);

@@ -1,6 +1,7 @@
-//! `cargo xtask serve`: builds the page, and has `lab site serve` show the lessons in it.
+//! `cargo xtask serve`: builds the page, and serves the lessons with `lab site serve`.
 //!
-//! That server shows a changed lesson by itself. A change of code builds both again and restarts it.
+//! The server reloads changed lessons by itself. A code change rebuilds the page and the server,
+//! and restarts the server.
 
 use std::fs;
 use std::net::TcpListener;
@@ -14,9 +15,9 @@ use crate::command::{cargo, command, program, run};
 use crate::page::{self, CODE, HOOK, Profile};
 
 /// How often the code is checked for changes.
-const LOOK: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// What `serve` was asked for.
+/// Command-line options of `serve`.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ServeOptions {
     profile: Profile,
@@ -24,10 +25,10 @@ pub(crate) struct ServeOptions {
 }
 
 impl ServeOptions {
-    /// Reads `--release` and `--port N`.
+    /// Parses `--release` and `--port N`.
     ///
     /// # Errors
-    /// Anything else.
+    /// An option is unknown, or the port is invalid.
     pub(crate) fn parse(options: &[&str]) -> Result<ServeOptions> {
         let mut parsed = ServeOptions { profile: Profile::Serve, port: 8080 };
         let mut rest = options;
@@ -36,12 +37,12 @@ impl ServeOptions {
             match (*first, rest) {
                 ("--release", _) => parsed.profile = Profile::Release,
                 ("--port", [port, after @ ..]) => {
-                    let what = || format!("--port: `{port}` is not a port, 1 to 65535");
+                    let what = || format!("--port needs a number from 1 to 65535, not `{port}`");
                     parsed.port = port.parse().ok().filter(|&port| port != 0).with_context(what)?;
                     rest = after;
                 }
-                ("--port", []) => bail!("--port: which one?"),
-                (unknown, _) => bail!("serve knows --release and --port N, not `{unknown}`"),
+                ("--port", []) => bail!("--port needs a number"),
+                (unknown, _) => bail!("unknown option `{unknown}`; use --release or --port N"),
             }
         }
         Ok(parsed)
@@ -57,14 +58,14 @@ pub(crate) fn serve(options: &ServeOptions) -> Result<()> {
     drop(TcpListener::bind(&address).with_context(|| {
         format!("{address} is taken; choose another port with `cargo xtask serve --port 8081`")
     })?);
-    println!("The page will be at http://{address}/ once it is built (Ctrl-C ends).");
+    println!("The page will be at http://{address}/ once it is built (press Ctrl-C to stop).");
     let mut built_from = page::state(&CODE);
     build(options.profile)?;
     let mut server = start(options.port)?;
     loop {
-        thread::sleep(LOOK);
+        thread::sleep(POLL_INTERVAL);
         if let Some(status) = server.try_wait()? {
-            bail!("the server has ended ({status})");
+            bail!("the server exited ({status})");
         }
         let state = page::state(&CODE);
         if state == built_from {
@@ -98,7 +99,7 @@ fn start(port: u16) -> Result<Child> {
     fs::copy(program("serve", "lab"), &copy)?;
     let mut server = command(copy);
     server.args(["site", "serve", "lessons", "--attached", "--port", &port.to_string()]);
-    // However this program ends, the pipe closes, and the server ends too.
+    // The pipe closes when xtask exits for any reason, and that stops the server.
     server.arg("--page").arg(Profile::Serve.shell()).stdin(Stdio::piped());
     println!();
     server.spawn().context("cannot start the server")
@@ -108,9 +109,8 @@ fn start(port: u16) -> Result<Child> {
 mod tests {
     use super::*;
 
-    /// Options may come in any order; a wrong one says what is known.
     #[test]
-    fn options_are_read() {
+    fn parses_options_and_rejects_invalid_ones() {
         let parsed = ServeOptions::parse(&["--port", "9000", "--release"]).unwrap();
         assert_eq!(parsed, ServeOptions { profile: Profile::Release, port: 9000 });
         for wrong in [&["--port"][..], &["--port", "x"], &["--port", "0"], &["--open"]] {

@@ -10,17 +10,17 @@ use anyhow::{Result, bail};
 
 use crate::command;
 
-/// Time after which a stage counts as hanging, beyond what it was asked to take.
+/// Time after which a stage counts as hanging, in addition to its planned duration.
 const HANG: Duration = Duration::from_secs(2 * 60 * 60);
 
-/// What a skipped stage means for the exit status.
+/// Effect of a skipped stage on the exit status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Skips {
     Allowed,
     Fail,
 }
 
-/// Numbers of tests. A stage without tests of its own counts as one.
+/// Test counts. A stage without tests of its own counts as one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Counts {
     pub(crate) passed: u64,
@@ -36,38 +36,38 @@ impl AddAssign for Counts {
     }
 }
 
-/// What ran so far.
+/// Runs stages, and collects their outcomes.
 pub(crate) struct Stages {
-    /// Only stages whose names begin with one of these run; empty: all.
+    /// Name prefixes of the stages to run. Empty means all stages.
     only: Vec<String>,
     done: Vec<Done>,
 }
 
-/// A stage that has ended.
+/// A finished stage.
 struct Done {
     name: &'static str,
     took: Duration,
     counts: Counts,
-    told: Vec<String>,
-    /// Why it failed, or what it skipped.
+    results: Vec<String>,
+    /// Reason for the failure or the skip.
     remark: String,
     tail: Tail,
 }
 
-/// A stage at work.
+/// A running stage.
 pub(crate) struct Stage {
     limit: Duration,
     pub(crate) counts: Counts,
-    /// Why something was skipped.
+    /// Reason for the latest skip.
     skipped: String,
-    /// Lines of output that say what was shown.
-    told: Vec<String>,
-    /// Of the newest command.
+    /// Output lines to record in `docs/results.md`.
+    results: Vec<String>,
+    /// Output of the latest command.
     tail: Tail,
 }
 
-/// What to repeat of a command's output if it failed: a long log is often shortened in the middle. That
-/// is what failed tests of Rust's harness said, or else the end.
+/// Output to repeat after a failure, because long logs are often truncated in the middle. Holds the
+/// output of failed Rust tests, or else the last lines.
 #[derive(Default)]
 struct Tail {
     lines: VecDeque<String>,
@@ -99,17 +99,17 @@ impl Tail {
 }
 
 impl Stages {
-    /// None yet; `only` as given on the command line.
+    /// Creates a runner for the stages that `only` selects by prefix.
     pub(crate) fn new(only: &[&str]) -> Stages {
         Stages { only: only.iter().map(|name| (*name).to_owned()).collect(), done: Vec::new() }
     }
 
-    /// Whether the stage of this name was asked for.
+    /// Whether the stage with this name is selected.
     fn wanted(&self, name: &str) -> bool {
         self.only.is_empty() || self.only.iter().any(|only| name.starts_with(only.as_str()))
     }
 
-    /// Runs a stage, and says whether what depends on it can run.
+    /// Runs a stage, and returns whether the stages that depend on it can run.
     pub(crate) fn run(
         &mut self,
         name: &'static str,
@@ -123,9 +123,9 @@ impl Stages {
         let start = Instant::now();
         let (counts, tail) = (Counts::default(), Tail::default());
         let mut stage =
-            Stage { limit: HANG, counts, skipped: String::new(), told: Vec::new(), tail };
+            Stage { limit: HANG, counts, skipped: String::new(), results: Vec::new(), tail };
         let result = work(&mut stage);
-        let Stage { mut counts, skipped: mut remark, told, tail, .. } = stage;
+        let Stage { mut counts, skipped: mut remark, results, tail, .. } = stage;
         if counts.failed > 0 || result.is_err() {
             remark = result.map_or_else(|it| format!("{it:#}"), |()| "a test failed".to_owned());
             counts.failed = counts.failed.max(1);
@@ -135,11 +135,11 @@ impl Stages {
         }
         let took = start.elapsed();
         println!("── {name}: {} in {}", verdict(counts), seconds(took));
-        self.done.push(Done { name, took, counts, told, remark, tail });
+        self.done.push(Done { name, took, counts, results, remark, tail });
         counts.failed == 0
     }
 
-    /// Notes that a stage could not run, since one that it needs failed.
+    /// Records a stage as skipped, because a stage that it needs failed.
     pub(crate) fn skip(&mut self, name: &'static str, because: &str) {
         self.run(name, "can't run", |stage| {
             stage.skip(because);
@@ -147,10 +147,10 @@ impl Stages {
         });
     }
 
-    /// The stages that passed, with what they said that they had shown.
-    pub(crate) fn told(&self) -> impl Iterator<Item = (&'static str, Duration, &[String])> {
+    /// The stages that passed, each with its duration and its result lines.
+    pub(crate) fn results(&self) -> impl Iterator<Item = (&'static str, Duration, &[String])> {
         let passed = self.done.iter().filter(|done| done.counts.failed == 0);
-        passed.map(|done| (done.name, done.took, done.told.as_slice()))
+        passed.map(|done| (done.name, done.took, done.results.as_slice()))
     }
 
     /// Prints the table and, as the last line, `N passed, N failed, N skipped`.
@@ -172,7 +172,7 @@ impl Stages {
             all += *counts;
         }
         let total: Duration = self.done.iter().map(|done| done.took).sum();
-        println!("{:<16} {:>8}\n", "together", seconds(total));
+        println!("{:<16} {:>8}\n", "total", seconds(total));
         println!("{} passed, {} failed, {} skipped", all.passed, all.failed, all.skipped);
         let is_whole = all.skipped == 0 || skips == Skips::Allowed;
         let is_good = all.failed == 0 && is_whole && !self.done.is_empty();
@@ -198,35 +198,37 @@ impl Stage {
     /// # Errors
     /// As [`command::watch`].
     pub(crate) fn run(&mut self, command: &mut Command) -> Result<()> {
-        self.run_seeing(command, &mut |_| {})
+        self.run_with(command, &mut |_| {})
     }
 
-    /// Runs a command, and counts not its tests but what it says
-    /// that it did: the numbers before `what` in its output.
+    /// Runs a command, and counts the work it reports instead of its tests. Adds up the numbers
+    /// that precede `what` in its output.
     ///
     /// # Errors
-    /// As [`command::watch`]; also if it did less than what was `wanted`.
+    /// As [`command::watch`]; also if the sum is less than `wanted`.
     pub(crate) fn count(&mut self, command: &mut Command, wanted: u64, what: &str) -> Result<()> {
         let before = self.counts.passed;
         let mut counted = 0;
-        let mut told = Vec::new();
-        self.run_seeing(command, &mut |line| {
+        let mut results = Vec::new();
+        self.run_with(command, &mut |line| {
             let number = number_before(line, what);
             counted += number;
-            // What follows belongs to it, up to the summary of the test harness.
-            if number > 0 || (!told.is_empty() && !is_of_harness(line)) {
-                told.push(line.trim_end().to_owned());
+            // Keep the lines after a count too, except those of the test harness.
+            if number > 0 || (!results.is_empty() && !is_harness_line(line)) {
+                results.push(line.trim_end().to_owned());
             }
         })?;
         if counted < wanted {
-            bail!("it says {counted} {what}, where {wanted} were asked for");
+            bail!(
+                "expected at least {wanted} before `{what}` in the output, but counted {counted}"
+            );
         }
         self.counts.passed = before + counted;
-        self.told.extend(told);
+        self.results.extend(results);
         Ok(())
     }
 
-    fn run_seeing(&mut self, command: &mut Command, see: &mut dyn FnMut(&str)) -> Result<()> {
+    fn run_with(&mut self, command: &mut Command, on_line: &mut dyn FnMut(&str)) -> Result<()> {
         if std::io::stdout().is_terminal() {
             command.env("CARGO_TERM_COLOR", "always");
         }
@@ -236,13 +238,13 @@ impl Stage {
         command::watch(command, self.limit, &mut |line| {
             println!("{line}");
             tail.push(line);
-            see(line);
+            on_line(line);
             *counts += tests_in(line);
         })
     }
 }
 
-/// The tests that a line counts, if it is in a summary of Rust's harness, Node's or Playwright's.
+/// Parses the test counts in a summary line of Rust's, Node's or Playwright's test runner.
 /// Rust's ignored tests belong to other stages.
 fn tests_in(line: &str) -> Counts {
     let line = without_colours(line);
@@ -268,14 +270,14 @@ fn tests_in(line: &str) -> Counts {
     counts
 }
 
-/// Whether a line is Rust's test harness speaking, and not a test.
-fn is_of_harness(line: &str) -> bool {
+/// Whether a line comes from Rust's test harness rather than from a test.
+fn is_harness_line(line: &str) -> bool {
     let line = without_colours(line);
     let starts = ["test ", "running ", "ok", ".", "     Running ", "   Doc-tests "];
     line.trim().is_empty() || starts.iter().any(|start| line.starts_with(start))
 }
 
-/// The number that stands right before `what`; 0 if none does.
+/// The number directly before `what` in the line, or 0.
 fn number_before(line: &str, what: &str) -> u64 {
     let before = line.split_once(what).map_or("", |(before, _)| before);
     let word = before.split_whitespace().next_back();
@@ -314,9 +316,8 @@ fn seconds(duration: Duration) -> String {
 mod tests {
     use super::*;
 
-    /// Summaries of all harnesses are counted, coloured or not, and other lines are not.
     #[test]
-    fn summaries_are_counted() {
+    fn counts_the_summaries_of_all_test_runners() {
         let check = |line, (passed, failed)| {
             assert_eq!(tests_in(line), Counts { passed, failed, skipped: 0 }, "{line}");
         };
@@ -336,11 +337,9 @@ mod tests {
         check("test kv::put ... ok", (0, 0));
     }
 
-    /// What a program says that it did is counted, wherever in a line it says so; if it did less than
-    /// it was asked for, or fails, the stage fails.
     #[test]
     #[cfg(unix)]
-    fn what_was_done_is_counted() {
+    fn counts_reported_work_and_fails_on_too_little() {
         let check = |script: &str, passed: u64, good: bool| {
             let mut stages = Stages::new(&[]);
             let mut shell = Command::new("sh");
@@ -356,7 +355,7 @@ mod tests {
     }
 
     #[test]
-    fn repeats_what_failed_tests_said() {
+    fn repeats_the_output_of_failed_tests() {
         let said = |lines: &[&str]| {
             let mut tail = Tail::default();
             lines.iter().for_each(|line| tail.push(line));
@@ -367,9 +366,8 @@ mod tests {
         assert_eq!(said(&output), ["---- one ----", "x", "---- two ----", "y"]);
     }
 
-    /// A stage that fails counts as a failure even when no test of its own did.
     #[test]
-    fn a_failing_stage_counts() {
+    fn counts_a_failed_stage_without_failed_tests() {
         let mut stages = Stages::new(&[]);
         assert!(stages.run("good", "", |_| Ok(())));
         assert!(!stages.run("bad", "", |stage| {
@@ -398,9 +396,8 @@ mod tests {
         }
     }
 
-    /// Naming stages leaves the others out, and what needs them runs on what is there.
     #[test]
-    fn only_what_was_named_runs() {
+    fn runs_only_the_selected_stages() {
         let mut stages = Stages::new(&["brow"]);
         assert!(stages.run("page", "", |_| bail!("must not run")));
         assert!(stages.run("browser", "", |_| Ok(())));

@@ -11,10 +11,10 @@ use crate::stages::{Skips, Stage, Stages};
 use crate::tools::{self, WASM};
 use crate::{browser, etcd, package, size};
 
-/// Seeds whose traces must be the same in debug, release and WebAssembly.
+/// Number of seeds whose traces must be the same in debug, release and WebAssembly.
 pub(crate) const SEEDS: u64 = 1_000;
 
-/// Operations that the store and a real etcd do alike: ten seconds.
+/// Number of operations that run on both the store and a real etcd. They take about ten seconds.
 const OPERATIONS: u64 = 3_000;
 
 /// The first command that runs a stage. Each command also runs the stages of those before it.
@@ -25,12 +25,12 @@ enum Scope {
     All,
 }
 
-/// A stage, before it runs.
+/// Definition of a stage.
 struct Step {
     name: &'static str,
-    /// What it does, as the output announces it.
+    /// Description that is printed when the stage starts.
     what: &'static str,
-    /// The stages that build what it runs.
+    /// Stages that must pass first.
     needs: &'static [&'static str],
     work: fn(&mut Stage) -> Result<()>,
 }
@@ -96,7 +96,7 @@ const ALL: [Step; 11] = [
     }),
     step("firefox", "tries the page in Firefox", RELEASE, browser::firefox),
     step("webkit", "tries the page in WebKit", RELEASE, browser::webkit),
-    step("lighthouse", "has Lighthouse judge the page", RELEASE, |stage| {
+    step("lighthouse", "audits the page with Lighthouse", RELEASE, |stage| {
         browser::project(stage, "lighthouse", Profile::Release)
     }),
 ];
@@ -110,11 +110,11 @@ fn steps() -> impl Iterator<Item = (Scope, &'static Step)> {
 /// stages of the scope.
 ///
 /// # Errors
-/// A name fits no stage.
+/// A name matches no stage.
 fn choose(scope: Scope, names: &[&str]) -> Result<Vec<&'static Step>> {
     if let Some(name) = names.iter().find(|name| !steps().any(|it| it.1.name.starts_with(**name))) {
         let known: Vec<&str> = steps().map(|(_, step)| step.name).collect();
-        bail!("there is no stage `{name}`; there are {}", known.join(", "));
+        bail!("unknown stage `{name}`; the stages are {}", known.join(", "));
     }
     let is_asked = |(of, step): &(Scope, &Step)| match names {
         [] => *of <= scope,
@@ -125,15 +125,15 @@ fn choose(scope: Scope, names: &[&str]) -> Result<Vec<&'static Step>> {
     Ok(steps().map(|(_, step)| step).filter(|step| wanted.contains(&step.name)).collect())
 }
 
-/// The linters and the native tests.
+/// Runs the linters and the native tests.
 ///
 /// # Errors
-/// None: the table tells what failed.
+/// None: failed stages appear in the summary table.
 pub(crate) fn check() -> Result<ExitCode> {
     Ok(run(&choose(Scope::Check, &[])?, Skips::Allowed))
 }
 
-/// `cargo xtask test`, with its options and the names of stages.
+/// Runs `cargo xtask test` with these options and stage names.
 ///
 /// # Errors
 /// An option or stage is unknown.
@@ -144,7 +144,7 @@ pub(crate) fn test(arguments: &[&str]) -> Result<ExitCode> {
             "--all" => scope = Scope::All,
             "--no-skip" => skips = Skips::Fail,
             option if option.starts_with('-') => {
-                bail!("test knows stages, --all and --no-skip, not `{option}`");
+                bail!("unknown option `{option}`; use stage names, --all or --no-skip");
             }
             name => names.push(name),
         }
@@ -187,7 +187,7 @@ fn clippy_wasm(stage: &mut Stage) -> Result<()> {
 /// Builds all native code once. Later stages run these programs, and compile nothing.
 ///
 /// # Errors
-/// It doesn't compile.
+/// The code doesn't compile.
 pub(crate) fn build(stage: &mut Stage) -> Result<()> {
     let targets = "--tests --bin lab --bin pages";
     stage.run(&mut cargo(&format!("build --profile test {WORKSPACE} {targets}")))
@@ -202,9 +202,9 @@ fn lessons(stage: &mut Stage) -> Result<()> {
     stage.run(command(program("debug", "lab")).args(["lessons", "check"]))
 }
 
-/// A judge that knows no more than `docs/trace.md` says sees runs of the lab.
+/// Checks runs of the lab with an independent checker, written from `docs/trace.md` alone.
 fn convict(stage: &mut Stage) -> Result<()> {
-    tools::node("the outside judge")?;
+    tools::node("the independent checker")?;
     let files = std::fs::read_dir(root().join("tests/convict"))?.flatten().map(|it| it.path());
     let mut files: Vec<PathBuf> =
         files.filter(|file| file.to_string_lossy().ends_with(".test.mjs")).collect();
@@ -217,7 +217,7 @@ fn convict(stage: &mut Stage) -> Result<()> {
 /// Builds the release page, unless nothing has changed since its last build.
 ///
 /// # Errors
-/// It does not build, or a tool is missing.
+/// The page doesn't build, or a tool is missing.
 pub(crate) fn release(stage: &mut Stage) -> Result<()> {
     page::release_if_changed(|trunk| stage.run(trunk.env(page::HOOK, program("debug", "pages"))))
 }
@@ -227,7 +227,7 @@ pub(crate) fn release(stage: &mut Stage) -> Result<()> {
 /// # Errors
 /// Two traces differ, or some are missing.
 pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
-    // What `lab hash` does not need is left out, since it would take minutes to build.
+    // `lab hash` doesn't need the default features, which take minutes to build.
     stage.run(&mut cargo("build --release --no-default-features -p lab"))?;
     let hashes = |profile: &str| {
         println!("{profile}: running {seeds} seeds");
@@ -240,7 +240,7 @@ pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
     Ok(())
 }
 
-/// Compares the hashes that two builds printed, a line a seed.
+/// Compares the hashes that two builds printed, one line per seed.
 fn compare(debug: &str, release: &str, seeds: u64) -> Result<()> {
     for (build, hashes) in [("debug", debug), ("release", release)] {
         let lines = hashes.lines().count() as u64;
@@ -258,9 +258,8 @@ fn compare(debug: &str, release: &str, seeds: u64) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// Equal means: as many as were asked for, and all of them the same.
     #[test]
-    fn hashes_are_compared() {
+    fn rejects_different_or_missing_hashes() {
         compare("1 a\n2 b", "1 a\n2 b", 2).unwrap();
         let error = compare("1 a\n2 b", "1 a\n2 c", 2).unwrap_err().to_string();
         assert_eq!(error, "debug and release differ: `2 b` and `2 c`");
@@ -280,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn builds_what_a_named_stage_needs() {
+    fn adds_the_prerequisites_of_a_named_stage() {
         assert_eq!(chosen(Scope::Test, &["brow"]), ["build", "tools", "page", "browser"]);
         assert_eq!(chosen(Scope::Test, &["firefox"]), ["build", "release", "firefox"]);
         assert_eq!(chosen(Scope::Test, &["clippy"]), ["clippy", "clippy-wasm"]);

@@ -1,4 +1,4 @@
-//! Builds what is measured.
+//! Builds the benchmark program in `bench/`.
 
 use std::fs;
 use std::path::PathBuf;
@@ -23,19 +23,19 @@ const SIMULATES: [&str; 10] = [
     "rustc-stable-hash",
 ];
 
-/// The native program, built for speed.
+/// Builds the native program for speed, and returns its path.
 pub(super) fn native() -> Result<PathBuf> {
-    println!("building it natively");
+    println!("building the benchmarks natively");
     run(&mut cargo("build -q --profile bench -p bench"))?;
     Ok(root().join("target/release").join(if cfg!(windows) { "bench.exe" } else { "bench" }))
 }
 
-/// The folder of the WebAssembly program, built exactly as the page is.
+/// Builds the WebAssembly program exactly as the page is built, and returns its folder.
 pub(super) fn page() -> Result<PathBuf> {
     wasm("page", &[])
 }
 
-/// The folder of the WebAssembly program in which everything is built for size.
+/// Builds the WebAssembly program with every crate optimised for size, and returns its folder.
 pub(super) fn small() -> Result<PathBuf> {
     let overrides: Vec<String> = SIMULATES
         .iter()
@@ -44,10 +44,10 @@ pub(super) fn small() -> Result<PathBuf> {
     wasm("small", &overrides)
 }
 
-/// Compiles with the release profile but for `overrides`, then does what Trunk does for the page:
-/// wasm-bindgen, and wasm-opt with the level that `index.html` names.
+/// Compiles with the release profile and `overrides`. Then runs wasm-bindgen and wasm-opt, as Trunk
+/// does for the page.
 fn wasm(name: &str, overrides: &[String]) -> Result<PathBuf> {
-    println!("building it for WebAssembly: {name}");
+    println!("building the benchmarks for WebAssembly: {name}");
     let path = tools::for_page(Profile::Release)?.path()?;
     let mut build = cargo(&format!("build -q --release --target {WASM} -p bench"));
     for change in overrides {
@@ -68,7 +68,7 @@ fn wasm(name: &str, overrides: &[String]) -> Result<PathBuf> {
     Ok(folder)
 }
 
-/// The level at which Trunk calls wasm-opt for the page.
+/// The page's optimisation level for wasm-opt, from `index.html`.
 fn wasm_opt_level() -> Result<String> {
     let html = fs::read_to_string(root().join("index.html"))?;
     let level = html.split_once("data-wasm-opt=\"").and_then(|(_, rest)| rest.split_once('"'));
