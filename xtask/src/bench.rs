@@ -27,8 +27,6 @@ use crate::{browser, size};
 use figures::{Figures, Place};
 use report::Report;
 
-/// Default number of rounds.
-const ROUNDS: u32 = 5;
 /// Time after which a program counts as hanging.
 const LIMIT: Duration = Duration::from_secs(3 * 60 * 60);
 /// Benchmark names, each with its arguments for the program in `bench/`.
@@ -51,61 +49,48 @@ const PAGE: [&str; 4] = ["frame", "jump", "load", "stalls"];
 const PAGE_ONCE: &str = "long";
 
 /// Command-line options of `bench`.
-#[derive(Debug, PartialEq, Eq)]
-struct Options {
-    benchmarks: BTreeSet<&'static str>,
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// Benchmarks to run, or their prefixes: raft, store, simulator, seek, puts, memory, page, size
+    /// (default: all of these); or commands, which times `test`, `check` and `serve` in clones
+    names: Vec<String>,
+    /// Number of rounds
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..))]
     rounds: u32,
 }
 
-impl Options {
-    /// Parses benchmark names or their prefixes, and `--rounds N`.
-    ///
-    /// # Errors
-    /// An argument is unknown or invalid.
-    fn parse(arguments: &[&str]) -> Result<Options> {
-        let mut options = Options { benchmarks: BTreeSet::new(), rounds: ROUNDS };
-        let mut rest = arguments;
-        while let [first, after @ ..] = rest {
-            rest = after;
-            if *first == "--rounds" {
-                let (number, after) = rest.split_first().context("--rounds needs a number")?;
-                let rounds = number.parse().ok().filter(|&rounds| rounds > 0);
-                options.rounds = rounds
-                    .with_context(|| format!("--rounds needs a positive number, not `{number}`"))?;
-                rest = after;
-                continue;
-            }
-            let known = KNOWN.iter().map(|(name, _)| *name);
-            let meant: Vec<&str> = known.filter(|name| name.starts_with(first)).collect();
-            if meant.is_empty() {
-                let names = KNOWN.map(|(name, _)| name).join(", ");
-                bail!("unknown argument `{first}`; use {names} or --rounds N");
-            }
-            options.benchmarks.extend(meant);
-        }
-        if options.benchmarks.is_empty() {
-            options
-                .benchmarks
-                .extend(KNOWN.iter().map(|(name, _)| *name).filter(|it| *it != COMMANDS));
-        }
-        Ok(options)
+/// Selects benchmarks by prefix. Without prefixes, selects all except [`COMMANDS`].
+///
+/// # Errors
+/// A prefix matches no benchmark.
+fn select(prefixes: &[String]) -> Result<BTreeSet<&'static str>> {
+    let known = KNOWN.map(|(name, _)| name);
+    if let Some(unknown) =
+        prefixes.iter().find(|it| !known.iter().any(|name| name.starts_with(*it)))
+    {
+        bail!("unknown benchmark `{unknown}`; the benchmarks are {}", known.join(", "));
     }
+    let is_selected = |name: &&str| match prefixes {
+        [] => *name != COMMANDS,
+        _ => prefixes.iter().any(|prefix| name.starts_with(prefix)),
+    };
+    Ok(known.into_iter().filter(is_selected).collect())
+}
 
-    /// Arguments for the program in `bench/`.
-    fn words(&self) -> Vec<&'static str> {
-        let wanted = KNOWN.iter().filter(|(name, _)| self.benchmarks.contains(name));
-        wanted.flat_map(|(_, words)| words.iter().copied()).collect()
-    }
+/// Arguments that make the program in `bench/` run these benchmarks.
+fn words(benchmarks: &BTreeSet<&str>) -> Vec<&'static str> {
+    let wanted = KNOWN.iter().filter(|(name, _)| benchmarks.contains(name));
+    wanted.flat_map(|(_, words)| words.iter().copied()).collect()
 }
 
 /// Measures, prints the tables, and fails if a floor is missed.
 ///
 /// # Errors
-/// An argument is invalid, or a program fails to build or run.
-pub(crate) fn bench(arguments: &[&str]) -> Result<ExitCode> {
-    let options = Options::parse(arguments)?;
-    let mut report = report::report(&measure_all(&options)?);
-    if options.benchmarks.contains("size") {
+/// A benchmark is unknown, or a program fails to build or run.
+pub(crate) fn bench(options: &Options) -> Result<ExitCode> {
+    let benchmarks = select(&options.names)?;
+    let mut report = report::report(&measure_all(&benchmarks, options.rounds)?);
+    if benchmarks.contains("size") {
         add_size(&mut report)?;
     }
     let section = |(name, body): &(&str, String)| {
@@ -132,22 +117,22 @@ fn add_size(report: &mut Report) -> Result<()> {
 }
 
 /// Builds and runs the chosen benchmarks of speed and memory.
-fn measure_all(options: &Options) -> Result<Figures> {
-    let words = options.words();
+fn measure_all(benchmarks: &BTreeSet<&str>, rounds: u32) -> Result<Figures> {
+    let words = words(benchmarks);
     let mut figures = Figures::default();
-    if options.benchmarks.contains("raft") {
-        println!("raft-core beside the crate raft, {} rounds", options.rounds);
+    if benchmarks.contains("raft") {
+        println!("raft-core beside the crate raft, {rounds} rounds");
         let mut beside = cargo("bench -q -p raft-core --bench beside");
-        beside.env("BENCH_ROUNDS", options.rounds.to_string());
+        beside.env("BENCH_ROUNDS", rounds.to_string());
         measure(&mut beside, Place::Native, &mut figures)?;
     }
-    if options.benchmarks.contains("store") {
-        println!("kv-core with 100,000 keys, {} rounds", options.rounds);
-        for _ in 0..options.rounds {
+    if benchmarks.contains("store") {
+        println!("kv-core with 100,000 keys, {rounds} rounds");
+        for _ in 0..rounds {
             measure(&mut cargo("bench -q -p kv-core --bench store"), Place::Native, &mut figures)?;
         }
     }
-    let page = options.benchmarks.contains("page");
+    let page = benchmarks.contains("page");
     if !words.is_empty() || page {
         let mut programs = if words.is_empty() { Vec::new() } else { programs(&words)? };
         if page {
@@ -155,8 +140,8 @@ fn measure_all(options: &Options) -> Result<Figures> {
             page::release_if_changed(run)?;
             programs.push((Place::Browser, in_browser(&PAGE)?));
         }
-        for round in 1..=options.rounds {
-            println!("round {round} of {}", options.rounds);
+        for round in 1..=rounds {
+            println!("round {round} of {rounds}");
             for (place, program) in &mut programs {
                 measure(program, *place, &mut figures)?;
             }
@@ -166,7 +151,7 @@ fn measure_all(options: &Options) -> Result<Figures> {
         println!("long runs in the page");
         measure(&mut in_browser(&[PAGE_ONCE])?, Place::Browser, &mut figures)?;
     }
-    if options.benchmarks.contains(COMMANDS) {
+    if benchmarks.contains(COMMANDS) {
         let mut node = browser::node()?;
         measure(node.arg(root().join("bench/commands.mjs")), Place::Clone, &mut figures)?;
     }
@@ -212,16 +197,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parses_names_prefixes_and_rounds() {
-        let parse = |arguments: &[&str]| Options::parse(arguments);
-        let all = parse(&[]).unwrap();
-        assert_eq!((all.benchmarks.len(), all.rounds), (8, ROUNDS));
-        assert_eq!(all.words(), ["simulator", "seek", "puts", "hour", "checkpoint"]);
-        let some = parse(&["--rounds", "3", "mem", "raft"]).unwrap();
-        assert_eq!((some.words(), some.rounds), (vec!["hour", "checkpoint"], 3));
-        assert!(some.benchmarks.contains("raft") && !some.benchmarks.contains("seek"));
-        for wrong in [&["speed"][..], &["--rounds"], &["--rounds", "0"], &["--rounds", "x"]] {
-            assert!(parse(wrong).is_err(), "{wrong:?}");
-        }
+    fn selects_benchmarks_by_prefix() {
+        let all = select(&[]).unwrap();
+        assert!(all.contains("size") && !all.contains(COMMANDS));
+        assert_eq!(words(&all), ["simulator", "seek", "puts", "hour", "checkpoint"]);
+        let some = select(&["mem".to_owned(), "raft".to_owned()]).unwrap();
+        assert_eq!(some, BTreeSet::from(["memory", "raft"]));
+        assert!(select(&["speed".to_owned()]).is_err());
     }
 }

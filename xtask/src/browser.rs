@@ -82,7 +82,7 @@ pub(crate) fn lint(stage: &mut Stage) -> Result<()> {
 ///
 /// # Errors
 /// Node or a browser is missing, or a view can't be set up.
-pub(crate) fn screens(views: &[&str]) -> Result<()> {
+pub(crate) fn screens(views: &[String]) -> Result<()> {
     page::release_if_changed(run)?;
     run(node()?.arg(folder().join("support/screens.mjs")).args(views))
 }

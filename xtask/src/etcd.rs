@@ -163,7 +163,7 @@ fn path_with(etcd: &Path) -> Result<std::ffi::OsString> {
 ///
 /// # Errors
 /// etcd is missing, or a script doesn't run on it.
-pub(crate) fn record(only: &[&str]) -> Result<()> {
+pub(crate) fn record(only: &[String]) -> Result<()> {
     run(&mut cargo("build --package lab"))?;
     let tests = root().join("tests/etcd");
     let wanted = |path: &PathBuf| {

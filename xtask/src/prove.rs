@@ -7,7 +7,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 
 use crate::command::cargo;
 use crate::results::{self, Section};
@@ -25,49 +25,24 @@ const HISTORIES: u64 = 10_000;
 const LINES: u64 = 1_000_000;
 /// Number of operations that run on both the store and a real etcd.
 const OPERATIONS: u64 = 100_000;
-/// Default fuzzing time, in minutes.
-const MINUTES: u64 = 30;
 
 /// Command-line options of `prove`.
-#[derive(Debug, PartialEq, Eq)]
-struct Options<'a> {
-    only: Vec<&'a str>,
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// Stages to run, or their prefixes: lockstep, linearizability, lines, time-travel, etcd, fuzz,
+    /// determinism, page, wasm, readers, long-run (default: all)
+    stages: Vec<String>,
+    /// Minutes of fuzzing
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u64).range(1..))]
     minutes: u64,
 }
 
-impl<'a> Options<'a> {
-    /// Parses stage names and `--minutes M`.
-    ///
-    /// # Errors
-    /// An option is unknown, or the minutes aren't a positive number.
-    fn parse(arguments: &[&'a str]) -> Result<Options<'a>> {
-        let mut options = Options { only: Vec::new(), minutes: MINUTES };
-        let mut rest = arguments.iter();
-        while let Some(argument) = rest.next() {
-            match *argument {
-                "--minutes" => {
-                    let given = rest.next().context("--minutes needs a number")?;
-                    let minutes = given.parse().ok().filter(|&minutes| minutes > 0);
-                    options.minutes = minutes.with_context(|| {
-                        format!("--minutes needs a positive number, not `{given}`")
-                    })?;
-                }
-                option if option.starts_with('-') => {
-                    anyhow::bail!("unknown option `{option}`; use stage names or --minutes M");
-                }
-                stage => options.only.push(stage),
-            }
-        }
-        Ok(options)
-    }
-}
-
-/// Runs all long tests, or those that the arguments select by prefix.
+/// Runs the selected long tests. Failed stages appear in the summary table.
 ///
 /// # Errors
-/// An argument is invalid. Failed stages appear in the summary table instead.
-pub(crate) fn prove(arguments: &[&str]) -> Result<ExitCode> {
-    let Options { only, minutes } = Options::parse(arguments)?;
+/// `docs/results.md` can't be written.
+pub(crate) fn prove(options: &Options) -> Result<ExitCode> {
+    let only: Vec<&str> = options.stages.iter().map(String::as_str).collect();
     let mut stages = Stages::new(&only);
     stages.run("lockstep", "runs raft-core beside the crate `raft`", lockstep);
     stages.run("linearizability", "compares two checkers of histories", linearizability);
@@ -76,7 +51,7 @@ pub(crate) fn prove(arguments: &[&str]) -> Result<ExitCode> {
     stages.run("etcd", "compares the store with a real etcd", |stage| {
         etcd::differential(stage, OPERATIONS)
     });
-    stages.run("fuzz", "searches for bugs", |stage| fuzz(stage, minutes));
+    stages.run("fuzz", "searches for bugs", |stage| fuzz(stage, options.minutes));
     stages.run("determinism", "compares the traces of debug and release builds", |stage| {
         suite::build(stage)?;
         suite::determinism(stage, SEEDS)?;
@@ -152,19 +127,4 @@ fn fuzz(stage: &mut Stage, minutes: u64) -> Result<()> {
     stage.allow(Duration::from_secs(60 * minutes));
     let command = format!("run -q --profile bench -p lab -- fuzz --minutes {minutes}");
     stage.count(&mut cargo(&command), 1, "seeds,")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn parses_stages_and_minutes_in_any_order() {
-        let parsed = Options::parse(&["fuzz", "--minutes", "5", "lock"]).unwrap();
-        assert_eq!(parsed, Options { only: vec!["fuzz", "lock"], minutes: 5 });
-        assert_eq!(Options::parse(&[]).unwrap().minutes, MINUTES);
-        for wrong in [&["--minutes"][..], &["--minutes", "0"], &["--minutes", "x"], &["--seeds"]] {
-            assert!(Options::parse(wrong).is_err(), "{wrong:?}");
-        }
-    }
 }

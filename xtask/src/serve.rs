@@ -18,49 +18,29 @@ use crate::page::{self, CODE, HOOK, Profile};
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Command-line options of `serve`.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct ServeOptions {
-    profile: Profile,
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// Serve the optimised page
+    #[arg(long)]
+    release: bool,
+    /// Port to listen on
+    #[arg(long, default_value_t = 8080, value_parser = clap::value_parser!(u16).range(1..))]
     port: u16,
-}
-
-impl ServeOptions {
-    /// Parses `--release` and `--port N`.
-    ///
-    /// # Errors
-    /// An option is unknown, or the port is invalid.
-    pub(crate) fn parse(options: &[&str]) -> Result<ServeOptions> {
-        let mut parsed = ServeOptions { profile: Profile::Serve, port: 8080 };
-        let mut rest = options;
-        while let [first, after @ ..] = rest {
-            rest = after;
-            match (*first, rest) {
-                ("--release", _) => parsed.profile = Profile::Release,
-                ("--port", [port, after @ ..]) => {
-                    let what = || format!("--port needs a number from 1 to 65535, not `{port}`");
-                    parsed.port = port.parse().ok().filter(|&port| port != 0).with_context(what)?;
-                    rest = after;
-                }
-                ("--port", []) => bail!("--port needs a number"),
-                (unknown, _) => bail!("unknown option `{unknown}`; use --release or --port N"),
-            }
-        }
-        Ok(parsed)
-    }
 }
 
 /// Serves the page, and rebuilds it on every change, until interrupted.
 ///
 /// # Errors
 /// The port is taken, a tool is missing, or the first build fails.
-pub(crate) fn serve(options: &ServeOptions) -> Result<()> {
+pub(crate) fn serve(options: &Options) -> Result<()> {
+    let profile = if options.release { Profile::Release } else { Profile::Serve };
     let address = format!("127.0.0.1:{}", options.port);
     drop(TcpListener::bind(&address).with_context(|| {
         format!("{address} is taken; choose another port with `cargo xtask serve --port 8081`")
     })?);
     println!("The page will be at http://{address}/ once it is built (press Ctrl-C to stop).");
     let mut built_from = page::state(&CODE);
-    build(options.profile)?;
+    build(profile)?;
     let mut server = start(options.port)?;
     loop {
         thread::sleep(POLL_INTERVAL);
@@ -72,7 +52,7 @@ pub(crate) fn serve(options: &ServeOptions) -> Result<()> {
             continue;
         }
         built_from = state;
-        if let Err(error) = build(options.profile) {
+        if let Err(error) = build(profile) {
             println!("error: {error:#}\nThe old page stays until you save a correction.");
             continue;
         }
@@ -103,18 +83,4 @@ fn start(port: u16) -> Result<Child> {
     server.arg("--page").arg(Profile::Serve.shell()).stdin(Stdio::piped());
     println!();
     server.spawn().context("cannot start the server")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn parses_options_and_rejects_invalid_ones() {
-        let parsed = ServeOptions::parse(&["--port", "9000", "--release"]).unwrap();
-        assert_eq!(parsed, ServeOptions { profile: Profile::Release, port: 9000 });
-        for wrong in [&["--port"][..], &["--port", "x"], &["--port", "0"], &["--open"]] {
-            assert!(ServeOptions::parse(wrong).is_err(), "{wrong:?}");
-        }
-    }
 }

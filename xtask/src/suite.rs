@@ -133,22 +133,27 @@ pub(crate) fn check() -> Result<ExitCode> {
     Ok(run(&choose(Scope::Check, &[])?, Skips::Allowed))
 }
 
-/// Runs `cargo xtask test` with these options and stage names.
+/// Command-line options of `test`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct Options {
+    /// Stages to run, or their prefixes (default: the quick stages); see CONTRIBUTING.md
+    stages: Vec<String>,
+    /// Run the slow stages too
+    #[arg(long)]
+    all: bool,
+    /// Fail if a stage is skipped
+    #[arg(long)]
+    no_skip: bool,
+}
+
+/// Runs the stages that the options select.
 ///
 /// # Errors
-/// An option or stage is unknown.
-pub(crate) fn test(arguments: &[&str]) -> Result<ExitCode> {
-    let (mut scope, mut skips, mut names) = (Scope::Test, Skips::Allowed, Vec::new());
-    for argument in arguments {
-        match *argument {
-            "--all" => scope = Scope::All,
-            "--no-skip" => skips = Skips::Fail,
-            option if option.starts_with('-') => {
-                bail!("unknown option `{option}`; use stage names, --all or --no-skip");
-            }
-            name => names.push(name),
-        }
-    }
+/// A stage is unknown.
+pub(crate) fn test(options: &Options) -> Result<ExitCode> {
+    let scope = if options.all { Scope::All } else { Scope::Test };
+    let skips = if options.no_skip { Skips::Fail } else { Skips::Allowed };
+    let names: Vec<&str> = options.stages.iter().map(String::as_str).collect();
     Ok(run(&choose(scope, &names)?, skips))
 }
 
