@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, root, run};
+use crate::command::{cargo, command, output_of, root, run};
 use crate::package::copy;
 
 /// The archive's README. The project's own one assumes a source checkout.
@@ -51,7 +51,7 @@ pub(crate) fn archive() -> Result<()> {
 
 /// The host's target triple, such as `x86_64-unknown-linux-gnu`.
 fn machine() -> Result<String> {
-    let about = ask(command("rustc").arg("-vV")).context("`rustc -vV` failed")?;
+    let about = output_of(command("rustc").arg("-vV")).context("`rustc -vV` failed")?;
     let host = about.lines().find_map(|line| line.strip_prefix("host: "));
     Ok(host.context("`rustc -vV` names no host")?.to_owned())
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, command, program, root, run, watch};
+use crate::command::{command, output_of, program, root, run, watch};
 use crate::page::{self, Profile};
 use crate::stages::Stage;
 use crate::tools::{self, version_of};
@@ -262,11 +262,11 @@ fn runs(browser: &Path) -> bool {
 
 /// Installs a Debian package, if that needs no password.
 fn install(package: &str) -> Result<()> {
-    if ask(Command::new("apt-get").arg("--version")).is_none() {
+    if output_of(Command::new("apt-get").arg("--version")).is_none() {
         bail!("there is no apt-get to install {package} with");
     }
-    let root = ask(Command::new("id").arg("-u")).as_deref() == Some("0");
-    if !root && ask(Command::new("sudo").args(["-n", "true"])).is_none() {
+    let root = output_of(Command::new("id").arg("-u")).as_deref() == Some("0");
+    if !root && output_of(Command::new("sudo").args(["-n", "true"])).is_none() {
         bail!("only root may install {package}");
     }
     let apt = |arguments: &[&str]| {

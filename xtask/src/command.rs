@@ -67,7 +67,7 @@ pub(crate) fn cargo_test(arguments: &str) -> Command {
 }
 
 /// Formats a command as a shell line, for messages.
-pub(crate) fn typed(command: &Command) -> String {
+pub(crate) fn command_line(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
     words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
 }
@@ -85,7 +85,8 @@ fn report(command: &Command, start: Instant) {
 /// # Errors
 /// The command can't start, or exits with a non-zero status.
 pub(crate) fn run(command: &mut Command) -> Result<()> {
-    let mut child = command.spawn().with_context(|| format!("cannot run `{}`", typed(command)))?;
+    let mut child =
+        command.spawn().with_context(|| format!("cannot run `{}`", command_line(command)))?;
     let (start, (send, ended)) = (Instant::now(), mpsc::channel());
     thread::spawn(move || send.send(child.wait()));
     let status = loop {
@@ -95,13 +96,13 @@ pub(crate) fn run(command: &mut Command) -> Result<()> {
         }
     };
     if !status.success() {
-        bail!("`{}` failed ({status})", typed(command));
+        bail!("`{}` failed ({status})", command_line(command));
     }
     Ok(())
 }
 
 /// Returns a command's standard output, or `None` if the program is missing or fails.
-pub(crate) fn ask(command: &mut Command) -> Option<String> {
+pub(crate) fn output_of(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
@@ -121,7 +122,7 @@ pub(crate) fn watch(
     let mut child = command
         .stdout(Stdio::piped())
         .spawn()
-        .with_context(|| format!("cannot run `{}`", typed(command)))?;
+        .with_context(|| format!("cannot run `{}`", command_line(command)))?;
     let stdout = child.stdout.take().context("standard output is piped")?;
     let (send, lines) = mpsc::channel();
     thread::spawn(move || {
@@ -148,12 +149,12 @@ pub(crate) fn watch(
         }
         if Instant::now() > end {
             kill_with_descendants(&mut child);
-            bail!("`{}` took longer than {} s", typed(command), limit.as_secs());
+            bail!("`{}` took longer than {} s", command_line(command), limit.as_secs());
         }
     }
     let status = child.wait()?;
     if !status.success() {
-        bail!("`{}` failed ({status})", typed(command));
+        bail!("`{}` failed ({status})", command_line(command));
     }
     Ok(())
 }
@@ -163,7 +164,7 @@ fn kill_with_descendants(child: &mut Child) {
     if cfg!(windows) {
         let id = child.id().to_string();
         let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &id]).output();
-    } else if let Some(table) = ask(Command::new("ps").args(["-A", "-o", "pid=,ppid="])) {
+    } else if let Some(table) = output_of(Command::new("ps").args(["-A", "-o", "pid=,ppid="])) {
         for id in descendants(&table, child.id()) {
             let _ = Command::new("kill").args(["-9", &id.to_string()]).output();
         }

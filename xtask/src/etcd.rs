@@ -10,7 +10,7 @@ use std::sync::Mutex;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, cargo_test, command, program, root, run};
+use crate::command::{cargo, cargo_test, command, output_of, program, root, run};
 use crate::stages::Stage;
 use crate::tools;
 
@@ -57,7 +57,7 @@ fn build(version: &str) -> Result<PathBuf> {
 
 fn has_base_release(dir: &Path) -> bool {
     let reports_version = |program: &str, word: &str| {
-        let output = ask(command(dir.join(program)).arg(word)).unwrap_or_default();
+        let output = output_of(command(dir.join(program)).arg(word)).unwrap_or_default();
         output.lines().next().is_some_and(|line| line.ends_with(&format!(": {VERSION}")))
     };
     dir.join("etcd").is_file()
@@ -118,7 +118,7 @@ pub(crate) fn transcripts(stage: &mut Stage) -> Result<()> {
     // Run the commands from the lesson about real clusters on the newest release.
     let [.., newest] = OTHERS;
     let Some(etcd) = programs_or_skip(stage, newest) else { return Ok(()) };
-    if !ask(command("openssl").arg("version")).is_some_and(|it| it.starts_with("OpenSSL 3")) {
+    if !output_of(command("openssl").arg("version")).is_some_and(|it| it.starts_with("OpenSSL 3")) {
         stage.skip("there is no OpenSSL 3 on PATH");
         return Ok(());
     }

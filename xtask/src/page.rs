@@ -10,10 +10,10 @@ use anyhow::{Context, Result};
 use crate::command::{cargo, command, program, root, run, target};
 use crate::tools;
 
-/// The variable that names a compiled `pages` for Trunk's hook.
+/// Environment variable with the path of a compiled `pages` for Trunk's hook.
 pub(crate) const HOOK: &str = "RAFT_LAB_HOOK";
 
-/// What the page's programs and styles are built from.
+/// Source paths of the page's programs and styles.
 pub(crate) const CODE: [&str; 9] = [
     "Cargo.lock",
     "Cargo.toml",
@@ -26,14 +26,14 @@ pub(crate) const CODE: [&str; 9] = [
     "xtask/src",
 ];
 
-/// How the page is compiled.
+/// Build profile of the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// As quickly as possible.
+    /// Compiles as quickly as possible.
     Serve,
-    /// Fast enough for tests, and with debug assertions.
+    /// Runs fast enough for tests, and has debug assertions.
     Test,
-    /// Small and fast, as it is published.
+    /// Optimised for publishing.
     Release,
 }
 
@@ -69,23 +69,23 @@ pub(crate) fn build_command(profile: Profile) -> Result<Command> {
     Ok(trunk)
 }
 
-/// Trunk, to compile with one profile into the folders of another.
+/// Creates a Trunk command that compiles with `profile`, into the folders of another profile.
 ///
 /// # Errors
 /// As [`build_command`].
 pub(crate) fn trunk(profile: Profile, folders: Profile) -> Result<Command> {
     let tools = tools::for_page(profile)?;
-    // Trunk stays off the network, since all that it would fetch is there; but it then tells cargo to
-    // stay off it too, and a fresh machine has no crates yet.
+    // Trunk runs offline, because its tools are already here. That makes cargo offline too, so
+    // fetch the crates first.
     run(&mut cargo("fetch"))?;
     fs::create_dir_all(folders.site())?;
     let mut trunk = command("trunk");
     trunk.args(["build", "--offline", "--dist"]).arg(folders.site());
     trunk.env("PATH", tools.path()?).env("RAFT_LAB_PAGE", folders.shell());
     trunk.env("RAFT_LAB_FLUENT", tools::fluent()?);
-    // Its errors are about our page; where in Trunk they came from helps nobody.
+    // Trunk's errors are about our page, so its backtrace is only noise.
     trunk.env("RUST_BACKTRACE", "0");
-    // NO_COLOR=1 is what people set, and what Trunk refuses: it wants true or false.
+    // People set NO_COLOR=1, but Trunk accepts only true or false.
     if std::env::var_os("NO_COLOR").is_some() {
         trunk.env("NO_COLOR", "true");
     }
@@ -100,7 +100,7 @@ pub(crate) fn trunk(profile: Profile, folders: Profile) -> Result<Command> {
 /// Trunk's hook: runs `pages`, and compiles it first unless the caller has.
 ///
 /// # Errors
-/// It doesn't compile, or the lessons have errors.
+/// The program doesn't compile, or the lessons have errors.
 pub(crate) fn hook() -> Result<()> {
     match std::env::var_os(HOOK) {
         Some(pages) => run(&mut command(pages)),
@@ -137,19 +137,19 @@ pub(crate) fn release_if_changed(run: impl FnOnce(&mut Command) -> Result<()>) -
     Ok(fs::write(stamp(), all())?)
 }
 
-/// The file that says what `dist/` was built from.
+/// Path of the file that records the inputs of the latest build of `dist/`.
 fn stamp() -> PathBuf {
     target().join("raft-lab/release.txt")
 }
 
-/// A number that changes with each file below these paths of the repository.
+/// Hash of the names, sizes and modification times of all files below these repository paths.
 pub(crate) fn state(paths: &[&str]) -> u64 {
     fn sum(path: &Path) -> u64 {
-        // A file can be gone by now, as editors replace them.
+        // The file may be missing, because editors replace files when they save.
         let Ok(metadata) = fs::metadata(path) else { return 0 };
         if metadata.is_dir() {
             let entries = fs::read_dir(path).into_iter().flatten().flatten();
-            // Hidden files are editors' own.
+            // Skip hidden files, such as editors' swap files.
             let shown = entries.filter(|it| !it.file_name().to_string_lossy().starts_with('.'));
             return shown.fold(0, |all, entry| all.wrapping_add(sum(&entry.path())));
         }
@@ -160,10 +160,10 @@ pub(crate) fn state(paths: &[&str]) -> u64 {
     paths.iter().fold(0, |all, path| all.wrapping_add(sum(&root().join(path))))
 }
 
-/// Keeps the folders of this machine out of what is published.
+/// Keeps the path of the user's home folder out of the published program.
 ///
 /// # Errors
-/// The user has no home.
+/// The user has no home folder.
 pub(crate) fn without_folders(build: &mut Command) -> Result<()> {
     let home = std::env::home_dir().context("this user has no home folder")?;
     let flags = format!("--remap-path-prefix={}=~", home.display());

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
-use crate::command::{ask, command, root};
+use crate::command::{command, output_of, root};
 
 const INTRODUCTION: &str = "# Results
 
@@ -78,7 +78,7 @@ fn read_section(text: &str) -> Option<Section> {
 
 /// Sentence that names the current commit and its date, if this is a Git checkout.
 fn commit() -> Option<String> {
-    let commit = ask(command("git").args(["log", "-1", "--format=%h (%cs)"]))?;
+    let commit = output_of(command("git").args(["log", "-1", "--format=%h (%cs)"]))?;
     Some(format!(" As of commit {commit}."))
 }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, command};
+use crate::command::{command, output_of};
 use crate::tools;
 
 /// Maximum size of the lesson's program with brotli, in bytes. Every 20 kB keep a phone on slow 4G
@@ -32,7 +32,7 @@ pub(crate) struct Size {
 pub(crate) fn measure(site: &Path) -> Result<Size> {
     let program = program_in(site)?;
     tools::node("measuring the program")?;
-    let output = ask(command("node").args(["--eval", BROTLI]).arg(&program));
+    let output = output_of(command("node").args(["--eval", BROTLI]).arg(&program));
     let brotli_bytes = output.and_then(|text| text.parse().ok());
     let brotli_bytes =
         brotli_bytes.with_context(|| format!("Node couldn't compress {}", program.display()))?;

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{WORKSPACE, ask, cargo, cargo_test, command, program, root};
+use crate::command::{WORKSPACE, cargo, cargo_test, command, output_of, program, root};
 use crate::page::{self, Profile};
 use crate::stages::{Skips, Stage, Stages};
 use crate::tools::{self, WASM};
@@ -237,7 +237,7 @@ pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
     let hashes = |profile: &str| {
         println!("{profile}: running {seeds} seeds");
         let mut lab = command(program(profile, "lab"));
-        ask(lab.args(["hash", "--seeds", &format!("1..{seeds}")]))
+        output_of(lab.args(["hash", "--seeds", &format!("1..{seeds}")]))
             .with_context(|| format!("`lab hash` failed in {profile}"))
     };
     compare(&hashes("debug")?, &hashes("release")?, seeds)?;

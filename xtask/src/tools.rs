@@ -1,8 +1,8 @@
-//! The tools of the page's build: found, or fetched into a cache of the user's.
+//! Finds the page's build tools, or fetches them into the user's cache.
 //!
-//! Each is looked for on PATH in a version that fits, then in the cache, then fetched prebuilt, and
-//! built from its registry only when all that fails. A tool that was fetched stays in
-//! `~/.cache/raft-lab/tools/NAME-VERSION`, so other checkouts find it too.
+//! The order is: a matching version on PATH, the cache, a prebuilt download, and finally a build
+//! from source. Fetched tools stay in `~/.cache/raft-lab/tools/NAME-VERSION`, where all checkouts
+//! share them.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -11,21 +11,21 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 
-use crate::command::{ask, cargo, command, run, typed, watch};
+use crate::command::{cargo, command, command_line, output_of, run, watch};
 use crate::page::Profile;
 
 /// How long a download may take before the tool is built instead.
 const DOWNLOAD_LIMIT: Duration = Duration::from_secs(180);
-/// The target of the page.
+/// Compilation target of the page.
 pub(crate) const WASM: &str = "wasm32-unknown-unknown";
 
-/// Where the tools of the page's build are.
+/// Locations of the page's build tools.
 pub(crate) struct Tools {
     dirs: Vec<PathBuf>,
 }
 
 impl Tools {
-    /// The folders of those that were not on PATH.
+    /// Folders of the tools that weren't on PATH.
     pub(crate) fn dirs(&self) -> &[PathBuf] {
         &self.dirs
     }
@@ -33,7 +33,7 @@ impl Tools {
     /// PATH with these tools first.
     ///
     /// # Errors
-    /// A folder's name holds what separates folders in PATH.
+    /// A folder's name contains the PATH separator.
     pub(crate) fn path(&self) -> Result<OsString> {
         let old = std::env::var_os("PATH").unwrap_or_default();
         let dirs = self.dirs.iter().cloned().chain(std::env::split_paths(&old));
@@ -41,10 +41,10 @@ impl Tools {
     }
 }
 
-/// Finds or fetches what a build of the page needs.
+/// Finds or fetches the tools that build the page.
 ///
 /// # Errors
-/// What is missing and cannot be fetched, with the way to get it.
+/// A tool is missing and can't be fetched. The message says how to install it.
 pub(crate) fn for_page(profile: Profile) -> Result<Tools> {
     wasm_target()?;
     let mut needed = vec![trunk(), wasm_bindgen()?];
@@ -87,11 +87,11 @@ fn install_package(package: &str, home: &Path) -> Result<()> {
 /// Makes sure that this toolchain can compile to WebAssembly.
 ///
 /// # Errors
-/// It cannot, and rustup is not there or has no network.
+/// The target is missing, and rustup is missing or offline.
 pub(crate) fn wasm_target() -> Result<()> {
     let mut libraries = command("rustc");
     libraries.args(["--print", "target-libdir", "--target", WASM]);
-    if ask(&mut libraries).is_some_and(|dir| Path::new(&dir).is_dir()) {
+    if output_of(&mut libraries).is_some_and(|dir| Path::new(&dir).is_dir()) {
         return Ok(());
     }
     println!("adding the target {WASM}");
@@ -100,45 +100,45 @@ pub(crate) fn wasm_target() -> Result<()> {
     })
 }
 
-/// Makes sure that a component of the toolchain is there.
+/// Makes sure that a component of the toolchain is installed.
 ///
 /// # Errors
-/// It is not, and rustup is not there or has no network.
-pub(crate) fn component(name: &str, tried: &str) -> Result<()> {
-    if ask(&mut cargo(&format!("{tried} --version"))).is_some() {
+/// The component is missing, and rustup is missing or offline.
+pub(crate) fn component(name: &str, subcommand: &str) -> Result<()> {
+    if output_of(&mut cargo(&format!("{subcommand} --version"))).is_some() {
         return Ok(());
     }
     run(command("rustup").args(["component", "add", name])).with_context(|| {
-        format!("`cargo {tried}` is missing; with rustup: `rustup component add {name}`")
+        format!("`cargo {subcommand}` is missing; with rustup: `rustup component add {name}`")
     })
 }
 
-/// A program with the version that we want of it.
+/// A build tool and its required version.
 struct Tool {
-    /// Its name on a command line.
+    /// Name of the executable.
     name: &'static str,
-    /// What we fetch.
+    /// Version to fetch.
     version: String,
-    /// Whether another version that stands on PATH will do.
+    /// Whether the version found on PATH is compatible.
     fits: fn(found: &Version, wanted: &Version) -> bool,
-    /// How it is fetched.
+    /// Download source of the tool.
     source: Source,
 }
 
-/// Where a tool comes from.
+/// Download source of a tool.
 enum Source {
     /// A crate, and the archive of its release.
     Crate {
         /// The crate's name.
         name: &'static str,
-        /// Where its release is, for this machine, if there is one.
+        /// URL of the prebuilt release for this platform, if there is one.
         archive: Option<String>,
         /// Options of `cargo install`.
         options: &'static str,
-        /// What building it takes on two cores.
+        /// Approximate build time on two cores.
         minutes: u32,
     },
-    /// A package of npm.
+    /// Name of an npm package.
     Npm(&'static str),
 }
 
@@ -161,16 +161,17 @@ fn trunk() -> Tool {
         source: Source::Crate {
             name: "trunk",
             archive: archive.map(|file| format!("{releases}/v{version}/trunk-{file}")),
-            // A debug build takes a third of the time, and what Trunk does itself is little.
+            // A debug build takes a third of the time, and Trunk itself does little work.
             options: "--debug --no-default-features --features rustls",
             minutes: 4,
         },
     }
 }
 
-/// Its version must equal that of the library: the two share a format that has no stability.
+/// The wasm-bindgen tool. Its version must equal the library's: they share an unstable format.
 fn wasm_bindgen() -> Result<Tool> {
-    let id = ask(&mut cargo("pkgid wasm-bindgen")).context("Cargo.lock has no wasm-bindgen")?;
+    let id =
+        output_of(&mut cargo("pkgid wasm-bindgen")).context("Cargo.lock has no wasm-bindgen")?;
     let version = id.rsplit('@').next().unwrap_or_default().to_owned();
     let triple = match (std::env::consts::OS, std::env::consts::ARCH) {
         ("linux", arch) => Some(format!("{arch}-unknown-linux-musl")),
@@ -186,7 +187,7 @@ fn wasm_bindgen() -> Result<Tool> {
             archive: triple.map(|triple| {
                 format!("{releases}/{version}/wasm-bindgen-{version}-{triple}.tar.gz")
             }),
-            // On our program a debug build takes a second longer, each time, and two minutes less, once.
+            // A debug build compiles two minutes faster, and runs only a second slower.
             options: "--debug",
             minutes: 2,
         },
@@ -199,16 +200,16 @@ fn wasm_opt() -> Tool {
     Tool {
         name: "wasm-opt",
         version: "132.0.0".to_owned(),
-        // Older ones do not know what today's Rust emits.
+        // Older versions can't read the output of current Rust.
         fits: |found, _| found[0] >= 116,
         source: Source::Npm("binaryen"),
     }
 }
 
 impl Tool {
-    /// The folder to put on PATH for it, or nothing if it is on PATH.
+    /// Returns the folder to add to PATH, or `None` if the tool is already on PATH.
     fn find_or_fetch(&self) -> Result<Option<PathBuf>> {
-        let wanted = version_in(&self.version).context("a version of ours")?;
+        let wanted = version_in(&self.version).context("the tool's required version is invalid")?;
         let on_path = version_of(Path::new(self.name));
         if on_path.is_some_and(|found| (self.fits)(&found, &wanted)) {
             return Ok(None);
@@ -228,7 +229,7 @@ impl Tool {
         Ok(Some(dir))
     }
 
-    /// Where it is kept once fetched.
+    /// The tool's folder in the cache.
     fn home(&self) -> Result<PathBuf> {
         Ok(match self.source {
             Source::Crate { .. } => cache()?.join(format!("{}-{}", self.name, self.version)),
@@ -262,9 +263,9 @@ impl Tool {
         })
     }
 
-    /// Tries the ways that need no compiler. A failure only means that it is built instead.
+    /// Tries to download a prebuilt binary. Returns false if the tool must be built instead.
     fn download(&self, name: &str, archive: Option<&str>, home: &Path) -> bool {
-        if ask(command("cargo").args(["binstall", "-V"])).is_some() {
+        if output_of(command("cargo").args(["binstall", "-V"])).is_some() {
             println!("fetching {name} {} with cargo-binstall", self.version);
             let mut binstall = cargo("binstall --no-confirm --disable-strategies compile --root");
             binstall.arg(home).arg(format!("{name}@{}", self.version));
@@ -303,7 +304,7 @@ impl Tool {
                 "{} {} is not on PATH and cannot be built; with a network, try `{}`",
                 self.name,
                 self.version,
-                typed(&install)
+                command_line(&install)
             )
         })?;
         let _ = std::fs::remove_dir_all(build);
@@ -312,7 +313,7 @@ impl Tool {
     }
 }
 
-/// Takes one executable out of an archive, wherever in it that is.
+/// Extracts one executable from any folder of an archive.
 fn unpack(archive: &Path, into: &Path, executable: &str) -> Result<()> {
     let scratch = into.with_extension("unpacked");
     std::fs::create_dir_all(&scratch)?;
@@ -333,7 +334,7 @@ fn find(dir: &Path, name: &str) -> Option<PathBuf> {
 /// The user's cache for tools.
 ///
 /// # Errors
-/// There is no such folder on this system.
+/// The user has no cache or home folder.
 pub(crate) fn cache() -> Result<PathBuf> {
     if let Some(dir) = std::env::var_os("RAFT_LAB_TOOLS") {
         return Ok(PathBuf::from(dir));
@@ -358,21 +359,21 @@ fn executable(name: &str) -> String {
     }
 }
 
-/// Is Node.js there, and not too old?
+/// Checks that Node.js 20 or newer is installed.
 ///
 /// # Errors
-/// It is not; `whom` says who needs it.
-pub(crate) fn node(whom: &str) -> Result<()> {
+/// Node.js is missing or too old. The message names the `purpose`.
+pub(crate) fn node(purpose: &str) -> Result<()> {
     match version_of(Path::new("node")) {
         Some([major, ..]) if major >= 20 => Ok(()),
-        Some([old, ..]) => bail!("Node.js {old} is too old for {whom}: install 20 or newer"),
-        None => bail!("Node.js 20 or newer is needed for {whom}: install it, with npm"),
+        Some([old, ..]) => bail!("Node.js {old} is too old for {purpose}: install 20 or newer"),
+        None => bail!("Node.js 20 or newer is needed for {purpose}: install it, with npm"),
     }
 }
 
-/// What `program --version` says.
+/// The version that `program --version` prints.
 pub(crate) fn version_of(program: &Path) -> Option<Version> {
-    version_in(&ask(Command::new(program).arg("--version"))?)
+    version_in(&output_of(Command::new(program).arg("--version"))?)
 }
 
 /// The first version number in a text: `trunk 0.21.14`, `v20.20.2`, `wasm-opt version 132 (…)`,
@@ -393,9 +394,8 @@ fn version_in(text: &str) -> Option<Version> {
 mod tests {
     use super::*;
 
-    /// The version is found in what the tools really print.
     #[test]
-    fn versions_are_read() {
+    fn parses_the_version_output_of_real_tools() {
         assert_eq!(version_in("trunk 0.21.14"), Some([0, 21, 14]));
         assert_eq!(version_in("wasm-opt version 132 (version_132)"), Some([132, 0, 0]));
         assert_eq!(version_in("v20.20.2"), Some([20, 20, 2]));
@@ -404,20 +404,17 @@ mod tests {
         assert_eq!(version_in("none"), None);
     }
 
-    /// A Trunk of another minor version, or an older one, is not taken from PATH.
     #[test]
-    fn only_versions_that_fit_are_taken() {
+    fn accepts_only_compatible_trunk_versions() {
         let fits = trunk().fits;
         let wanted = [0, 21, 14];
         assert!(fits(&[0, 21, 14], &wanted) && fits(&[0, 21, 15], &wanted));
         assert!(!fits(&[0, 21, 9], &wanted) && !fits(&[0, 22, 0], &wanted));
     }
 
-    /// The program is taken out of a release's archive from the folder that it stands in there, and
-    /// an archive without it is an error.
     #[test]
     #[cfg(unix)]
-    fn a_release_is_unpacked() {
+    fn extracts_the_executable_from_a_subfolder() {
         let dir = std::env::temp_dir().join(format!("raft-lab-tools-{}", std::process::id()));
         let inner = dir.join("tool-1.0-triple");
         std::fs::create_dir_all(&inner).unwrap();

@@ -1,5 +1,4 @@
-//! What the staged page loads, put in order: one style sheet instead of one a component, and no
-//! attribute that a browser complains about.
+//! Optimises how the staged page loads: joins its style sheets, and postpones its program.
 
 use std::fs;
 use std::path::Path;
@@ -9,11 +8,11 @@ use site::{attribute, fingerprint, tags};
 
 /// Joins the style sheets of the staged page into one, and returns the page that links to it.
 ///
-/// A browser paints nothing until it has every style sheet; over a plain host and a phone's
-/// network, one request is worth seconds against twenty.
+/// A browser paints nothing until it has every style sheet. On a phone's network and a plain host,
+/// one request instead of twenty saves seconds.
 ///
 /// # Errors
-/// The page links to no style sheet, or to one that is not there.
+/// The page links to no style sheet, or to a missing one.
 pub(crate) fn join_styles(staged: &Path, html: &str) -> Result<String> {
     let links: Vec<&str> = tags(html, "<link rel=\"stylesheet\"").collect();
     let mut joined = String::new();
@@ -35,11 +34,11 @@ pub(crate) fn join_styles(staged: &Path, html: &str) -> Result<String> {
     Ok(html.lines().filter(|line| !line.trim().is_empty()).collect::<Vec<_>>().join("\n") + "\n")
 }
 
-/// Tells only our scripts where the program is. The browser would load it ahead of the fonts, and over a phone's
-/// network the text would come a second later.
+/// Replaces the program's preload link with one that only our scripts read. Otherwise, the browser
+/// loads the program before the fonts, and a phone shows the text a second later.
 ///
 /// # Errors
-/// The page does not announce its program.
+/// The page has no link to its program.
 pub(crate) fn postpone_program(html: &str) -> Result<String> {
     let link = |start: &'static str, with: &str| {
         let tag = tags(html, start).find(|tag| tag.contains(with));
@@ -52,7 +51,7 @@ pub(crate) fn postpone_program(html: &str) -> Result<String> {
     Ok(html.replacen(preload, &program, 1))
 }
 
-/// CSS without its comments; what stands in strings stays.
+/// Removes comments from CSS, and leaves strings unchanged.
 fn without_comments(css: &str) -> String {
     let mut out = String::with_capacity(css.len());
     let mut chars = css.chars().peekable();
@@ -61,7 +60,7 @@ fn without_comments(css: &str) -> String {
         match (quote, c) {
             (None, '/') if chars.peek() == Some(&'*') => {
                 let mut last = ' ';
-                // The star that opens must not close as well.
+                // Skip the opening star, so that `/*/` doesn't end the comment.
                 chars.next();
                 for c in chars.by_ref() {
                     if (last, c) == ('*', '/') {
@@ -89,18 +88,16 @@ fn without_comments(css: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Comments go, whatever is in them; strings stay, whatever is in them.
     #[test]
-    fn comments_go_and_strings_stay() {
+    fn removes_comments_and_keeps_strings() {
         let check = |css, expected| assert_eq!(without_comments(css), expected, "{css}");
         check("a { color: red } /* it's \" */ b {}", "a { color: red }  b {}");
         check("/**/a/*/ b */c", "ac");
         check(r#"a::before { content: "/* \" */" }"#, r#"a::before { content: "/* \" */" }"#);
     }
 
-    /// The sheets are joined in their order, and the page links to the whole.
     #[test]
-    fn sheets_are_joined_in_order() {
+    fn joins_style_sheets_in_order() {
         let staged = std::env::temp_dir().join(format!("raft-lab-pages-{}", std::process::id()));
         fs::create_dir_all(&staged).unwrap();
         fs::write(staged.join("a-1.css"), "a{}").unwrap();
@@ -117,9 +114,8 @@ mod tests {
         assert!(join_styles(&staged, "<head></head>").is_err());
     }
 
-    /// Only the announcement of what is fetched changes, and it keeps saying where that is.
     #[test]
-    fn only_the_program_is_postponed() {
+    fn postpones_only_the_program() {
         let html = "<link rel=\"modulepreload\" href=\"./p.js\" integrity=\"a\">\
                     <link rel=\"preload\" href=\"./p.wasm\" integrity=\"b\" as=\"fetch\">";
         let postponed = postpone_program(html).unwrap();

@@ -1,4 +1,4 @@
-//! Makes the built page out of what Trunk staged, and puts Raft Lab's own course into it.
+//! Turns Trunk's staged files into the built page, and adds Raft Lab's own course.
 //!
 //! Trunk calls this once it has staged `index.html` and its assets. The built page without any text
 //! stays in `target/raft-lab/page`: `lab site build` puts other courses into it.
@@ -30,7 +30,7 @@ fn write_all() -> Result<()> {
     let shell = take_page(&staged)?;
     shell.save(&page_folder()?)?;
     if std::env::var_os("RAFT_LAB_SERVE").is_some() {
-        // `lab site serve` puts the lessons in, each time that they change.
+        // `lab site serve` adds the lessons whenever they change.
         return Ok(());
     }
     println!("writing the lessons' pages");
@@ -49,8 +49,8 @@ fn write_all() -> Result<()> {
     Site::of(&shell, &content, &publisher, Audience::Readers)?.write(&staged)
 }
 
-/// The folder that xtask names, or where `lab site` looks for the built page: beside the folder of
-/// this program.
+/// Output folder for the page without text. xtask sets it; the default is next to this program's
+/// folder, where `lab site` looks.
 fn page_folder() -> Result<PathBuf> {
     if let Some(folder) = std::env::var_os("RAFT_LAB_PAGE") {
         return Ok(folder.into());
@@ -60,7 +60,7 @@ fn page_folder() -> Result<PathBuf> {
     Ok(target.join("raft-lab/page"))
 }
 
-/// Makes the built page out of what Trunk staged, and leaves its template out of the site.
+/// Builds the page from Trunk's staged files, and keeps its template out of the site.
 fn take_page(staged: &Path) -> Result<Shell> {
     let template = fs::read_to_string(staged.join("index.html"))
         .context("Trunk has staged no readable index.html")?;
@@ -70,7 +70,7 @@ fn take_page(staged: &Path) -> Result<Shell> {
     let template = assets::postpone_program(&template)?;
     let template = programs::announce(staged, "widgets", &template)?;
     let template = programs::announce(staged, "renderer", &template)?;
-    // Documentation tools that the page is copied into would make a chapter of a Markdown file.
+    // Documentation tools that host the page would turn a Markdown file into a chapter.
     fs::rename(staged.join("fonts/README.md"), staged.join("fonts/README.txt"))?;
     fs::remove_file(staged.join("index.html"))?;
     fs::write(staged.join(TEMPLATE), template)?;

@@ -1,4 +1,4 @@
-//! Programs that are loaded later: named after their content, and announced to the scripts.
+//! Adds content hashes to the names of lazily loaded programs, and links them from the page.
 
 use std::fs;
 use std::path::Path;
@@ -6,12 +6,12 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use site::fingerprint;
 
-/// Names both files after their content, and has the page say where they are.
+/// Renames a program's script and WebAssembly file with their hash, and links both from the page.
 ///
 /// # Errors
-/// One of them is missing, or the page has no head.
+/// One of the files is missing, or the page has no head.
 pub(crate) fn announce(staged: &Path, bin: &str, html: &str) -> Result<String> {
-    // Trunk calls it a worker, and neither names nor announces its files.
+    // Trunk builds the program as a worker, so it neither hashes nor links the files.
     let files = [format!("{bin}.js"), format!("{bin}_bg.wasm")];
     let mut both = Vec::new();
     for name in &files {
@@ -32,9 +32,8 @@ pub(crate) fn announce(staged: &Path, bin: &str, html: &str) -> Result<String> {
 mod tests {
     use super::*;
 
-    /// Both files get one name, which changes with either; a page without them is an error.
     #[test]
-    fn both_files_are_named_after_their_content() {
+    fn names_both_files_after_their_content() {
         let staged = std::env::temp_dir().join(format!("raft-lab-widgets-{}", std::process::id()));
         fs::create_dir_all(&staged).unwrap();
         let mut links = Vec::new();

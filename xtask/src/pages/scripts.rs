@@ -1,4 +1,4 @@
-//! The scripts of the staged page: adds the library that formats its words, and leaves out comments.
+//! Adds the Fluent library to the staged page, and removes comments from its scripts.
 
 use std::fs;
 use std::path::{Path, PathBuf};
