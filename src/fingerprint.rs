@@ -1,4 +1,5 @@
-//! Trace hashes for the browser tests: a seed must have the same trace here and natively.
+//! Trace hashes for the browser tests: a seed must have the same trace here and natively. The
+//! published program doesn't have this module.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 

@@ -35,9 +35,19 @@ fn measure(what: &str, host: &dyn Host) -> bool {
         "puts" => puts::measure(host),
         "hour" => memory::hour(host),
         "checkpoint" => memory::checkpoints(host),
+        "hashes" => hashes(host),
         _ => return false,
     }
     true
+}
+
+/// Reports the trace hashes of 1,000 seeds as `lab hash` prints them. Each is the name of a figure,
+/// since its value couldn't hold 64 bits.
+fn hashes(host: &dyn Host) {
+    for seed in 1..=1_000 {
+        let hash = lab_core::fingerprint::fingerprint(seed);
+        host.say(&hash.map_or_else(|error| error, |hash| format!("{seed} {hash:016x}")), 0.0);
+    }
 }
 
 #[cfg(not(target_arch = "wasm32"))]
@@ -45,7 +55,7 @@ fn main() -> std::process::ExitCode {
     let host = native::Native::default();
     let mut words = std::env::args().skip(1).peekable();
     if words.peek().is_none() || !words.all(|what| measure(&what, &host)) {
-        eprintln!("usage: bench simulator|seek|elections|puts|hour|checkpoint …");
+        eprintln!("usage: bench simulator|seek|elections|puts|hour|checkpoint|hashes …");
         return std::process::ExitCode::from(2);
     }
     std::process::ExitCode::SUCCESS

@@ -35,7 +35,7 @@ export default defineConfig({
   use: { launchOptions: launchOptions(LIGHT) },
   projects: [
     { name: "browser", workers: cores, testIgnore: OTHER_TOOLS.map(file), grepInvert: /@matrix|@long/ },
-    { name: "matrix", workers: cores, testIgnore: [...OTHER_TOOLS, "reader"].map(file), grepInvert: /@long/ },
+    { name: "matrix", workers: cores, testIgnore: [...OTHER_TOOLS, "reader", "determinism"].map(file), grepInvert: /@long/ },
     { name: "long", workers: cores, grep: /@long/ },
     { name: "typing", testMatch: file("reader"), use: { realTime: true } },
     { name: "firefox", workers: 1, testMatch: file("firefox"), use: { realTime: true } },

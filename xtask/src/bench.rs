@@ -176,6 +176,18 @@ fn programs(words: &[&str]) -> Result<Vec<(Place, Command)>> {
     Ok(programs)
 }
 
+/// Trace hashes of WebAssembly that is built with the page's profile and optimiser, as `lab hash`
+/// prints them.
+///
+/// # Errors
+/// The build fails, or Node is missing.
+pub(crate) fn wasm_hashes() -> Result<String> {
+    let mut node = command("node");
+    node.arg(root().join("bench/host.mjs")).arg(build::page()?).arg("hashes");
+    let figures = crate::command::output_of(&mut node).context("Node printed no hashes")?;
+    Ok(figures.replace("\t0", ""))
+}
+
 /// Command that takes these measurements of the page in Chromium.
 fn in_browser(words: &[&str]) -> Result<Command> {
     let mut node = browser::node()?;

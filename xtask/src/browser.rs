@@ -87,17 +87,6 @@ pub(crate) fn screens(views: &[String]) -> Result<()> {
     run(node()?.arg(folder().join("support/screens.mjs")).args(views))
 }
 
-/// Compares the page's traces with the native ones, and counts the seeds.
-///
-/// # Errors
-/// As [`project`].
-pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
-    let mut tests = playwright("long", Profile::Release)?;
-    stage.run(tests.env("CHROME", chromium()?).args(["--grep", &format!("for {seeds} seeds")]))?;
-    stage.counts.passed += seeds - 1;
-    Ok(())
-}
-
 /// Types through every lesson on every screen.
 ///
 /// # Errors

@@ -66,8 +66,10 @@ pub(crate) fn prove(options: &Options) -> Result<ExitCode> {
         }
     };
     stages.run("page", "builds the optimised page in dist/", on_page(|_| Ok(())));
-    let wasm = on_page(|stage| browser::determinism(stage, SEEDS));
-    stages.run("wasm", "compares the page's traces with the native ones", wasm);
+    stages.run("wasm", "compares the traces of optimised WebAssembly", |stage| {
+        suite::build(stage)?;
+        suite::wasm_determinism(stage)
+    });
     stages.run("readers", "types through every lesson on every screen", on_page(readers));
     stages.run("long-run", "writes to the page for 20 minutes", on_page(browser::long_run));
     results::write(&sections(&stages))?;

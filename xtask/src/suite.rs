@@ -71,7 +71,7 @@ const TEST: [Step; 5] = [
     }),
 ];
 
-const ALL: [Step; 11] = [
+const ALL: [Step; 12] = [
     step("etcd", "compares the lab with four releases of a real etcd", BUILD, |stage| {
         etcd::differential(stage, OPERATIONS)?;
         etcd::transcripts(stage)
@@ -79,6 +79,7 @@ const ALL: [Step; 11] = [
     step("determinism", "compares the traces of debug and release builds", BUILD, |stage| {
         determinism(stage, SEEDS)
     }),
+    step("wasm", "compares the traces of optimised WebAssembly", BUILD, wasm_determinism),
     step("release", "builds the optimised page in dist/", BUILD, release),
     step("size", "checks the lesson's program against its size cap", RELEASE, |_| {
         size::enforce(&Profile::Release.site())
@@ -234,15 +235,28 @@ pub(crate) fn release(stage: &mut Stage) -> Result<()> {
 pub(crate) fn determinism(stage: &mut Stage, seeds: u64) -> Result<()> {
     // `lab hash` doesn't need the default features, which take minutes to build.
     stage.run(&mut cargo("build --release --no-default-features -p lab"))?;
-    let hashes = |profile: &str| {
-        println!("{profile}: running {seeds} seeds");
-        let mut lab = command(program(profile, "lab"));
-        output_of(lab.args(["hash", "--seeds", &format!("1..{seeds}")]))
-            .with_context(|| format!("`lab hash` failed in {profile}"))
-    };
-    compare(&hashes("debug")?, &hashes("release")?, seeds)?;
+    compare(&hashes("debug", seeds)?, &hashes("release", seeds)?, seeds)?;
     println!("{seeds} seeds: debug and release have the same traces");
     Ok(())
+}
+
+/// Checks that optimised WebAssembly gives the traces of the debug build.
+///
+/// # Errors
+/// Two traces differ, or some are missing.
+pub(crate) fn wasm_determinism(stage: &mut Stage) -> Result<()> {
+    compare(&hashes("debug", SEEDS)?, &crate::bench::wasm_hashes()?, SEEDS)?;
+    println!("{SEEDS} seeds: WebAssembly has the same traces");
+    stage.counts.passed += SEEDS;
+    Ok(())
+}
+
+/// The output of `lab hash` in the build of this profile.
+fn hashes(profile: &str, seeds: u64) -> Result<String> {
+    println!("{profile}: running {seeds} seeds");
+    let mut lab = command(program(profile, "lab"));
+    output_of(lab.args(["hash", "--seeds", &format!("1..{seeds}")]))
+        .with_context(|| format!("`lab hash` failed in {profile}"))
 }
 
 /// Compares the hashes that two builds printed, one line per seed.

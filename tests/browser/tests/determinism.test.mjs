@@ -1,17 +1,19 @@
-// A seed gives the same trace in WebAssembly as natively.
+// A seed gives the same trace in WebAssembly as natively. Only the page that is built for tests can hash a run; the
+// stage `wasm` checks optimised code.
 
 import assert from "node:assert/strict";
 
 import { alive } from "../support/harness.mjs";
-import { LONG, test } from "../support/test.mjs";
+import { test } from "../support/test.mjs";
 
-for (const [count, scope] of [[50, {}], [1_000, LONG]]) {
-  test(`WebAssembly gives the same traces as the native build, for ${count} seeds`, scope, async ({ lab, author }) => {
-    const native = (await author.runs(`hash --seeds 1..${count}`)).said.trim().split("\n");
-    await lab.visit("index.html", {}, async (page) => {
-      await alive(page);
-      const hashes = (count) => Array.from({ length: count }, (_, at) => `${at + 1} ${raftLab.traceHash(BigInt(at + 1))}`);
-      assert.deepEqual(await page.evaluate(hashes, count), native);
-    });
+test("WebAssembly gives the same traces as the native build, for 50 seeds", async ({ lab, author }) => {
+  const native = (await author.runs("hash --seeds 1..50")).said.trim().split("\n");
+  await lab.visit("index.html", {}, async (page) => {
+    await alive(page);
+    const hashes = async () => {
+      const { traceHash } = await import(document.querySelector("link[rel=program]").dataset.script);
+      return Array.from({ length: 50 }, (_, at) => `${at + 1} ${traceHash(BigInt(at + 1))}`);
+    };
+    assert.deepEqual(await page.evaluate(hashes), native);
   });
-}
+});

@@ -8,7 +8,7 @@
 //!
 //! Both take turns of a thousand proposals, so that background load affects both equally. Each
 //! round prints lines `name TAB value`, which `cargo xtask bench raft` collects: proposals and
-//! messages per second of both, and the ratio of that round.
+//! messages per second of both.
 
 mod cluster;
 mod ours;
@@ -45,8 +45,6 @@ fn main() {
                 println!("raft/{nodes}/{who}/proposals\t{:.0}", runner.proposals);
                 println!("raft/{nodes}/{who}/messages\t{:.0}", runner.messages);
             }
-            let ratio = ours.speed().proposals / theirs.speed().proposals;
-            println!("raft/{nodes}/ratio\t{ratio:.4}");
         }
     }
 }
