@@ -6,24 +6,25 @@
 use std::f64::consts::{PI, TAU};
 
 use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
+use picture::flight::{Place, message_unit, place};
+use picture::geometry::{Arc, Layout, Point, share};
+use picture::words::px;
 use web_sys::CanvasRenderingContext2d;
 use yew::NodeRef;
 
 use crate::platform::paint;
-use picture::flight::{Place, message_unit, place};
-use picture::geometry::{Arc, Layout, Point, share};
-use picture::words::px;
 
 /// Virtual microseconds for which a cross marks a lost message.
 const CROSS_MICROS: f64 = 150_000.0;
 
-/// Virtual microseconds for which the ring of a node that starts an election pulses: about as long as a message takes.
+/// Virtual microseconds for which a node's ring pulses when it starts an election. A message takes
+/// about as long.
 const PULSE_MICROS: f64 = 12_000.0;
 
 /// Length of the tail behind a message, in units of [`Pen::unit`].
 const TAIL: f64 = 6.0;
 
-/// Position of that cross on a cut link, as a part of its length.
+/// Position of a lost message's cross on a cut link, as a fraction of the link's length.
 const LOST_AT: f64 = 0.06;
 
 /// The colours of the theme.
@@ -70,7 +71,7 @@ struct Cross {
 #[derive(Default)]
 pub(crate) struct Painter {
     palette: Option<Palette>,
-    /// Messages of the frame before. One that is missing too early was lost.
+    /// Messages of the previous frame. A message that disappears before it arrives was lost.
     before: Vec<FlightView>,
     crosses: Vec<Cross>,
     /// The last event drawn.
@@ -111,7 +112,7 @@ impl Painter {
             if let Some(timer) = node.timer {
                 let left = 1.0 - share(timer.start_micros, timer.end_micros, now);
                 pen.timer(layout.node(node.id), layout.radius, left, palette.term(node.term));
-                // The timer that ran out began again with the election.
+                // Starting an election resets the timer, so its start is the election's start.
                 let asks = matches!(node.role, Role::PreCandidate | Role::Candidate);
                 let age = (now - timer.start_micros as f64) / PULSE_MICROS;
                 if asks && (0.0..1.0).contains(&age) {
@@ -146,7 +147,7 @@ impl Painter {
         }
     }
 
-    /// Adds a cross for each message of the frame before that is missing but has not arrived.
+    /// Adds a cross for each message of the previous frame that is missing but has not arrived.
     fn mark_lost(&mut self, layout: &Layout, flights: &[FlightView], now: f64) {
         let flies = |id: u64| flights.iter().any(|flight| flight.id == id);
         for gone in self.before.iter().filter(|gone| !flies(gone.id)) {
@@ -193,7 +194,7 @@ impl Pen<'_> {
     fn ring(&self, at: Point, radius: f64, left: f64, colour: &str) {
         self.context.begin_path();
         self.context.set_stroke_style_str(colour);
-        // A refused arc (a negative radius) cannot happen: radii are clamped.
+        // `arc` fails only for a negative radius, and radii are clamped.
         let _ = self.context.arc(at.x, at.y, radius * 1.17, -PI / 2.0, -PI / 2.0 + TAU * left);
         self.context.stroke();
     }
@@ -206,7 +207,7 @@ impl Pen<'_> {
         self.context.stroke();
     }
 
-    /// The last stretch of the way, which fades towards its end.
+    /// A fading tail behind a message.
     fn tail(&self, way: Arc, share: f64, colour: &str) {
         let length = way.start.distance(way.end).max(1.0);
         let step = self.unit * TAIL / length / 3.0;
@@ -231,10 +232,10 @@ impl Pen<'_> {
         self.context.set_line_width(2.0);
         match flight.kind {
             FlightKind::Heartbeat => self.disc(at, self.unit * 0.85, true),
-            FlightKind::Append if flight.caption().is_empty() => {
-                self.block(at, self.unit * 1.3, "")
+            FlightKind::Append => {
+                let caption = flight.caption();
+                self.block(at, self.unit * if caption.is_empty() { 1.3 } else { 2.4 }, &caption);
             }
-            FlightKind::Append => self.block(at, self.unit * 2.4, &flight.caption()),
             FlightKind::Reply => self.disc(at, self.unit * 0.8, false),
             FlightKind::VoteRequest if flight.name.starts_with("Pre") => {
                 self.diamond(at, 1.0, false)

@@ -8,15 +8,15 @@ pub(crate) mod popup;
 
 use std::rc::Rc;
 
+use catalogue::t;
 use lab_core::explain::view::StageView;
+use picture::geometry::{Layout, Size};
+use picture::menu::{self, Target};
+use picture::{ClusterPicture, StageAction, words};
 use yew::prelude::*;
 
 use self::legend::Legend;
 use self::pointing::use_pointer;
-use picture::geometry::{Layout, Size};
-use picture::menu::{self, Target};
-use picture::words;
-use picture::{ClusterPicture, StageAction};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct StageProps {
@@ -65,11 +65,13 @@ fn flights_button(
     on_action: &Callback<StageAction>,
 ) -> Html {
     let selected = view.flights.iter().find(|flight| Some(flight.id) == selected);
-    let label = match (selected, view.flights.len()) {
-        (Some(flight), _) => format!("{}: {}", menu::flight_name(flight), flight.content()),
-        (None, 0) => "No messages in flight".to_owned(),
-        (None, 1) => "1 message under way".to_owned(),
-        (None, count) => format!("{count} messages in flight: arrow keys move between them"),
+    let label = match selected {
+        Some(flight) => t!(
+            "picture-flight-selected",
+            flight = menu::flight_name(flight),
+            content = flight.content(),
+        ),
+        None => t!("picture-flights", count = view.flights.len()),
     };
     let action = match selected {
         Some(flight) => StageAction::OpenMenu(Target::Flight(flight.id)),
@@ -109,9 +111,10 @@ fn flights_button(
 /// Latency and loss of the links that have no note of their own.
 fn usual_link(view: &StageView) -> String {
     let (latency_micros, loss_ppm) = view.usual_link;
-    let mut text = format!("links: {}", words::span(latency_micros));
+    let latency = words::span(latency_micros);
     if loss_ppm > 0 {
-        text.push_str(&format!(", {} lost", words::per_cent(loss_ppm)));
+        t!("picture-usual-link-with-loss", latency, share = words::per_cent(loss_ppm))
+    } else {
+        t!("picture-usual-link", latency)
     }
-    text
 }

@@ -4,27 +4,27 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use lab_core::explain::view::StageView;
-use yew::prelude::*;
-
-use crate::platform::{dom, place};
 use picture::StageAction;
 use picture::geometry::{Layout, Point};
 use picture::parts::{Part, explain, part_at};
 use picture::words::px;
+use yew::prelude::*;
 
-/// Pixels that a pointer moves before it draws.
+use crate::platform::{dom, place};
+
+/// Minimum drag distance in pixels that starts a line.
 const DRAG_MIN: f64 = 14.0;
 /// Milliseconds after which a touch counts as long.
 const LONG_PRESS_MS: u32 = 450;
 
-/// What the pointer does.
+/// The current pointer gesture.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 enum Pointing {
     #[default]
     Nothing,
-    /// It points at a part of a node.
+    /// The pointer is over a part of a node.
     At(u8, Part, Point),
-    /// It draws a line.
+    /// The pointer is drawing a line.
     Drawing(Point, Point),
 }
 
@@ -34,7 +34,7 @@ struct Press {
     start: Cell<Option<Point>>,
     /// Shows an explanation after a long press.
     timer: RefCell<Option<dom::Timer>>,
-    /// Whether the press was used up, so that the click after it does nothing.
+    /// Whether the press became a drag or a long press. The click that follows is then ignored.
     is_used: Cell<bool>,
 }
 
@@ -139,7 +139,7 @@ pub(super) fn use_pointer(
         move |event: PointerEvent| {
             press.timer.take();
             press.start.set(None);
-            // The browser also takes a finger away when it starts to scroll.
+            // The browser also sends this event for a touch when scrolling starts.
             if event.pointer_type() == "mouse" || matches!(*pointing, Pointing::Drawing(..)) {
                 pointing.set(Pointing::Nothing);
             }
@@ -189,6 +189,6 @@ fn Tip(props: &TipProps) -> Html {
         let (node, at) = (node.clone(), props.at);
         use_effect_with(props.text.clone(), move |_| place::beside(&node, at, 18.0));
     }
-    // Screen readers get the same from the node's own label.
+    // Screen readers get this information from the node's own label.
     html! { <p ref={node} class="tip-of-part" aria-hidden="true">{ &props.text }</p> }
 }

@@ -1,11 +1,12 @@
 //! The menu of a node, a link or a message.
 
+use catalogue::t;
+use picture::geometry::Point;
+use picture::menu::{Menu, MenuItem};
 use yew::prelude::*;
 
 use crate::app::action::Action;
 use crate::platform::{dom, place};
-use picture::geometry::Point;
-use picture::menu::{Menu, MenuItem};
 
 /// Position of "Inspect" in the menu, after the most frequent actions.
 const INSPECT_POSITION: usize = 3;
@@ -15,15 +16,15 @@ const INSPECT_POSITION: usize = 3;
 pub(crate) enum MenuFocus {
     /// Back to the element that opened the menu.
     Return,
-    /// Nowhere: it has left the menu already.
+    /// The focus has already left the menu and stays where it is.
     Keep,
 }
 
-/// The place that a menu belongs to.
+/// The point on the stage that a menu opens beside.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Anchor {
     pub(crate) at: Point,
-    /// Distance between that point and the menu.
+    /// Distance between `at` and the menu.
     pub(crate) reach: f64,
 }
 
@@ -43,7 +44,7 @@ pub(crate) fn Popup(props: &PopupProps) -> Html {
     let direction = use_state(|| 0_usize);
     {
         let (node, anchor) = (node.clone(), *anchor);
-        use_effect_with(menu.title.clone(), move |_| {
+        use_effect_with(menu.target, move |_| {
             place::beside(&node, anchor.at, anchor.reach);
             dom::focus_first(&node);
         });
@@ -92,7 +93,7 @@ pub(crate) fn Popup(props: &PopupProps) -> Html {
         let onclick = on_action.reform(move |_| Action::InspectNode(node));
         let inspect = html! {
             <button key="inspect" type="button" role="menuitem" tabindex="-1" {onclick}>
-                { "Inspect" }
+                { t!("node-menu-inspect") }
             </button>
         };
         items.insert(INSPECT_POSITION.min(items.len()), inspect);
@@ -107,15 +108,19 @@ pub(crate) fn Popup(props: &PopupProps) -> Html {
             <div role="menu" aria-label={menu.title.clone()}>
                 <>{ for items }</>
                 if has_directions {
-                    <div class="popup-ways values" role="group" aria-label="Direction">
+                    <div
+                        class="popup-ways values"
+                        role="group"
+                        aria-label={t!("link-menu-direction")}
+                    >
                         for (index, (name, _)) in menu.settings.iter().enumerate() {
                             { value(name, index == *direction, None, choose_direction(index)) }
                         }
                     </div>
                 }
                 for setting in settings.unwrap_or_default() {
-                    <div class="popup-dial" role="group" aria-label={setting.name}>
-                        <span aria-hidden="true">{ setting.name }</span>
+                    <div class="popup-dial" role="group" aria-label={setting.name.clone()}>
+                        <span aria-hidden="true">{ &setting.name }</span>
                         <div class="values" role="presentation">
                             for (item, is_current) in &setting.values {
                                 { value(
@@ -151,7 +156,7 @@ fn menu_item(item: &MenuItem, onclick: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// One of several values, of which one is current.
+/// A radio button for one value of a setting.
 fn value(
     label: &str,
     is_current: bool,
@@ -160,7 +165,6 @@ fn value(
 ) -> Html {
     html! {
         <button
-            key={label}
             type="button"
             role="menuitemradio"
             tabindex="-1"

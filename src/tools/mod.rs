@@ -2,21 +2,24 @@
 
 mod partition;
 
+use catalogue::t;
 use lab_core::explain::roster::Roster;
+use picture::icon::{self, icon};
+use picture::words;
 use yew::prelude::*;
 
 use self::partition::Partition;
 use crate::app::action::Action;
-use picture::icon::{self, icon};
-use picture::words;
 
 /// Maximum number of nodes.
 const NODES_MAX: u8 = 7;
+/// Maximum number of characters of a command line in the title of Undo and Redo.
+const TITLE_LINE_MAX: usize = 48;
 
 /// The state that the tools show.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ToolsState {
-    /// Whether to leave out what changes the cluster's size or cuts it in two.
+    /// Whether to hide the tools that resize or partition the cluster.
     pub(crate) simple: bool,
     /// Number of nodes, including those that were removed.
     pub(crate) nodes: u8,
@@ -40,20 +43,25 @@ pub(crate) struct ToolsProps {
 pub(crate) fn Tools(props: &ToolsProps) -> Html {
     let ToolsProps { state, on_action } = props;
     let run = |line: String| on_action.reform(move |_: MouseEvent| Action::Run(line.clone()));
-    let size_name =
-        |count: u8| if count == 1 { "1 node".to_owned() } else { format!("{count} nodes") };
     let is_size = |count: u8| usize::from(count) == state.roster.ids.len();
+    let undo = match &state.undo_line {
+        Some(line) => t!("tools-undo-line", line = words::cut(line, TITLE_LINE_MAX)),
+        None => t!("tools-undo"),
+    };
+    let redo = match &state.redo_line {
+        Some(line) => t!("tools-redo-line", line = words::cut(line, TITLE_LINE_MAX)),
+        None => t!("tools-redo"),
+    };
     html! {
-        <div class="tools" role="group" aria-label="Tools">
+        <div class="tools" role="group" aria-label={t!("tools-name")}>
             if !state.simple {
-                <div class="segments" role="group" aria-label="Start a new cluster with this many \
-                    nodes">
-                    <span class="segments-name" aria-hidden="true">{ "Nodes" }</span>
+                <div class="segments" role="group" aria-label={t!("tools-nodes-explained")}>
+                    <span class="segments-name" aria-hidden="true">{ t!("tools-nodes") }</span>
                     for count in 1..=NODES_MAX {
                         <button
                             type="button"
                             aria-pressed={is_size(count).to_string()}
-                            aria-label={size_name(count)}
+                            aria-label={t!("tools-node-count", count)}
                             onclick={run(format!("nodes {count}"))}
                         >
                             { count }
@@ -73,20 +81,20 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
                     onclick={state.any_cut.then(|| run("heal".to_owned()))}
                 >
                     { icon(icon::HEAL) }
-                    <span class="tool-name">{ "Heal all" }</span>
+                    <span class="tool-name">{ t!("tools-heal") }</span>
                 </button>
             }
             <div class="tools-end">
-                { history_button("Undo", icon::UNDO, &state.undo_line, Action::Undo, on_action) }
-                { history_button("Redo", icon::REDO, &state.redo_line, Action::Redo, on_action) }
+                { history_button(undo, icon::UNDO, &state.undo_line, Action::Undo, on_action) }
+                { history_button(redo, icon::REDO, &state.redo_line, Action::Redo, on_action) }
                 <button
                     type="button"
                     class="button"
-                    title="Back to the beginning"
+                    title={t!("tools-reset-explained")}
                     onclick={on_action.reform(|_| Action::Reset)}
                 >
                     { icon(icon::RESET) }
-                    <span class="tool-name">{ "Reset" }</span>
+                    <span class="tool-name">{ t!("tools-reset") }</span>
                 </button>
             </div>
         </div>
@@ -95,8 +103,8 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
 
 /// Adds a member to the cluster and starts it.
 fn add_node_button(node: String, on_action: &Callback<Action>) -> Html {
-    let label = format!("Add {node}");
-    let title = format!("Add {node} as a member, and start it");
+    let label = t!("tools-add", node);
+    let title = t!("tools-add-explained", node);
     let lines = format!("etcdctl member add {node} --peer-urls=http://{node}:2380\nstart {node}");
     html! {
         <button
@@ -110,18 +118,14 @@ fn add_node_button(node: String, on_action: &Callback<Action>) -> Html {
     }
 }
 
-/// Undo or redo, named after the line that it applies to.
+/// The Undo or Redo button. It does nothing if there is no `line` to undo or redo.
 fn history_button(
-    name: &'static str,
+    title: String,
     path: &'static str,
     line: &Option<String>,
     action: Action,
     on_action: &Callback<Action>,
 ) -> Html {
-    let title = match line {
-        Some(line) => format!("{name}: {}", words::cut(line, 48)),
-        None => name.to_owned(),
-    };
     html! {
         <button
             type="button"

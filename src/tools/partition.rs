@@ -3,13 +3,14 @@
 
 use std::rc::Rc;
 
+use catalogue::{Message, t};
 use lab_core::explain::roster::{Outlook, Preset, Roster, partition_line};
+use picture::icon::{self, icon};
+use picture::words;
 use yew::prelude::*;
 
 use crate::app::action::Action;
 use crate::platform::dom;
-use picture::icon::{self, icon};
-use picture::words;
 
 /// Names of the groups.
 const GROUPS: [&str; 7] = ["A", "B", "C", "D", "E", "F", "G"];
@@ -20,11 +21,11 @@ struct Plan {
     /// The group of each member, as an index into [`GROUPS`].
     groups: Vec<usize>,
     /// For a preset that is not made of groups: its description and its lines.
-    preset: Option<(&'static str, String)>,
+    preset: Option<(Message, String)>,
 }
 
 impl Plan {
-    /// The plan at first, which cuts off a minority.
+    /// The initial plan, which cuts off a minority.
     fn minority(roster: &Roster) -> Plan {
         let count = roster.ids.len();
         let small = (count.saturating_sub(1) / 2).max(1);
@@ -35,8 +36,8 @@ impl Plan {
     fn from_preset(preset: &Preset, roster: &Roster) -> Plan {
         let group_of = |id: &u8| preset.groups.iter().position(|group| group.contains(id));
         let groups = roster.ids.iter().map(|id| group_of(id).unwrap_or(0)).collect();
-        let lines = || (preset.says, preset.lines.clone());
-        Plan { groups, preset: preset.groups.is_empty().then(lines) }
+        let preset = preset.description.clone().map(|text| (text, preset.lines.clone()));
+        Plan { groups, preset }
     }
 
     /// The members of each group.
@@ -138,14 +139,14 @@ pub(super) fn Partition(props: &PartitionProps) -> Html {
                 onclick={toggle}
             >
                 { icon(icon::SPLIT) }
-                { "Partition…" }
+                { t!("tools-partition-open") }
             </button>
             if *open {
                 <div
                     ref={dialog}
                     class="partition-panel"
                     role="dialog"
-                    aria-label="Partition into groups"
+                    aria-label={t!("tools-partition-title")}
                     {onkeydown}
                 >
                     // The key resets the plan when the number of members changes.
@@ -222,20 +223,24 @@ fn PartitionForm(props: &PartitionFormProps) -> Html {
                 }
             </div>
             { outlooks(&plan, roster) }
-            <div class="partition-presets" role="group" aria-label="Ready-made partitions">
+            <div class="partition-presets" role="group" aria-label={t!("tools-presets")}>
                 for preset in roster.presets() {
                     <button
-                        key={preset.name}
+                        key={preset.name.id()}
                         type="button"
                         class="button"
                         onclick={choose_preset(&preset)}
                     >
-                        { preset.name }
+                        { preset.name.to_string() }
                     </button>
                 }
             </div>
             <code class="partition-line">
-                { if lines.is_empty() { "Choose at least two groups." } else { &*lines } }
+                if lines.is_empty() {
+                    { t!("tools-partition-too-few-groups") }
+                } else {
+                    { &lines }
+                }
             </code>
             <div class="partition-foot">
                 <button
@@ -245,10 +250,10 @@ fn PartitionForm(props: &PartitionFormProps) -> Html {
                     disabled={lines.is_empty()}
                     onclick={apply}
                 >
-                    { "Partition" }
+                    { t!("tools-partition-apply") }
                 </button>
                 <button type="button" class="button" onclick={on_close.reform(|_| ())}>
-                    { "Cancel" }
+                    { t!("tools-partition-cancel") }
                 </button>
             </div>
         </>
@@ -257,16 +262,20 @@ fn PartitionForm(props: &PartitionFormProps) -> Html {
 
 /// Whether each group has a quorum.
 fn outlooks(plan: &Plan, roster: &Roster) -> Html {
-    if let Some((description, _)) = plan.preset {
-        return html! { <p class="outlooks" role="status">{ description }</p> };
+    if let Some((description, _)) = &plan.preset {
+        return html! { <p class="outlooks" role="status">{ description.to_string() }</p> };
     }
     let outlook = |(group, letter): (Vec<u8>, &str)| {
         let Outlook { voters, of, quorum } = roster.outlook(&group);
-        let says = if quorum { "quorum" } else { "no quorum" };
+        let text = if quorum {
+            t!("tools-partition-quorum", group = letter, voters, of)
+        } else {
+            t!("tools-partition-no-quorum", group = letter, voters, of)
+        };
         html! {
             <li key={letter} data-quorum={quorum.to_string()}>
                 { icon(if quorum { icon::GOOD } else { icon::BAD }) }
-                { format!("{letter}: {voters} of {of}: {says}") }
+                { text }
             </li>
         }
     };

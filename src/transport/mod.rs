@@ -4,8 +4,11 @@ mod chart;
 mod replay;
 mod timeline;
 
-use lab_core::clock::{self, SPEEDS, STORY, Speed};
+use catalogue::{Arg, t};
+use lab_core::clock::{self, SPEEDS, STORY};
 use lab_core::session::OtherFuture;
+use picture::icon::{self, filled_icon, icon};
+use picture::words;
 use yew::prelude::*;
 
 use self::replay::Replay;
@@ -14,8 +17,6 @@ use crate::app::action::Action;
 use crate::platform::dom;
 use crate::session_controller::feed::Feed;
 use crate::session_controller::solution::Caption;
-use picture::icon::{self, filled_icon, icon};
-use picture::words;
 
 /// The current time and how it passes.
 #[derive(Clone, Debug, PartialEq)]
@@ -25,7 +26,7 @@ pub(crate) struct TimeState {
     pub(crate) hurries: bool,
     /// Whether a broken safety property has stopped the run.
     pub(crate) stopped: bool,
-    /// An index into [`SPEEDS`].
+    /// The chosen speed, as an index into [`SPEEDS`].
     pub(crate) speed: usize,
     /// Virtual over real time, measured at the fastest speed.
     pub(crate) measured_speed: Option<u64>,
@@ -61,14 +62,14 @@ pub(crate) fn Transport(props: &TransportProps) -> Html {
     let TransportProps { time, timeline, simple, caption, on_action } = props;
     let playing = time.playing;
     let moment = words::seconds(time.now_micros);
-    let play = if playing { "Pause" } else { "Play" };
+    let play = if playing { t!("transport-pause") } else { t!("transport-play") };
     html! {
         <>
-            <div class="transport" role="group" aria-label="Time">
+            <div class="transport" role="group" aria-label={t!("transport-name")}>
                 <button
                     type="button"
                     class="play"
-                    aria-label={play}
+                    aria-label={play.clone()}
                     title={play}
                     disabled={time.stopped}
                     onclick={on_action.reform(move |_| Action::Play(!playing))}
@@ -76,7 +77,7 @@ pub(crate) fn Transport(props: &TransportProps) -> Html {
                     { filled_icon(if playing { icon::PAUSE } else { icon::PLAY }) }
                 </button>
                 if !playing && !time.stopped {
-                    <span class="paused">{ "Paused" }</span>
+                    <span class="paused">{ t!("transport-paused") }</span>
                 }
                 if let Some(caption) = caption {
                     <Replay caption={caption.clone()} {on_action} />
@@ -100,9 +101,9 @@ pub(crate) fn Transport(props: &TransportProps) -> Html {
                         <span class="moment-time">{ moment }</span>
                         <span class="moment-event">
                             { if time.hurries {
-                                "hurrying…".to_owned()
+                                t!("transport-hurrying")
                             } else {
-                                format!("event {}", words::count(time.seq))
+                                t!("transport-event", number = Arg::Count(time.seq))
                             } }
                         </span>
                     </div>
@@ -126,13 +127,13 @@ struct StepsProps {
 #[component]
 fn Steps(props: &StepsProps) -> Html {
     let StepsProps { at_start, stopped, on_action } = props;
-    let button = |name: &'static str, path: &'static str, disabled: bool, action: Action| {
+    let button = |name: String, path: &'static str, disabled: bool, action: Action| {
         html! {
             <button
                 type="button"
                 class="button"
                 data-kind="icon"
-                aria-label={name}
+                aria-label={name.clone()}
                 title={name}
                 {disabled}
                 onclick={on_action.reform(move |_| action.clone())}
@@ -143,17 +144,17 @@ fn Steps(props: &StepsProps) -> Html {
     };
     html! {
         <div class="steps">
-            { button("Previous interesting event", icon::SKIP_BACK, *at_start, Action::SkipBack) }
-            { button("One event back", icon::BACK, *at_start, Action::StepBack) }
-            { button("One event", icon::STEP, *stopped, Action::StepForward) }
-            { button("Next interesting event", icon::SKIP, *stopped, Action::SkipForward) }
+            { button(t!("transport-skip-back"), icon::SKIP_BACK, *at_start, Action::SkipBack) }
+            { button(t!("transport-step-back"), icon::BACK, *at_start, Action::StepBack) }
+            { button(t!("transport-step"), icon::STEP, *stopped, Action::StepForward) }
+            { button(t!("transport-skip"), icon::SKIP, *stopped, Action::SkipForward) }
         </div>
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct SpeedProps {
-    /// An index into [`SPEEDS`].
+    /// The chosen speed, as an index into [`SPEEDS`].
     speed: usize,
     /// Virtual over real time, measured at the fastest speed.
     measured: Option<u64>,
@@ -165,22 +166,16 @@ struct SpeedProps {
 fn SpeedChoice(props: &SpeedProps) -> Html {
     let SpeedProps { speed, measured, on_action } = props;
     let onchange = on_action.reform(|event: Event| {
-        // The value is an `id`, written below.
+        // Each option's value is the `id` of its speed.
         Action::SetSpeed(clock::speed_named(&dom::value(&event)).unwrap_or(STORY))
     });
-    let name = |index: usize, name: &str| match measured {
-        Some(measured) if index + 1 == SPEEDS.len() => {
-            format!("{name} · {} ×", words::count(*measured))
-        }
-        _ => name.to_owned(),
-    };
     html! {
         <label class="speed">
-            <span class="hidden-text">{ "Speed: simulated time compared with real time" }</span>
-            <select class="field" title="Simulated time compared with real time" {onchange}>
-                for (index, Speed { id, label, .. }) in SPEEDS.iter().enumerate() {
-                    <option key={index} value={*id} selected={index == *speed}>
-                        { name(index, label) }
+            <span class="hidden-text">{ t!("transport-speed") }</span>
+            <select class="field" title={t!("transport-speed-explained")} {onchange}>
+                for (index, choice) in SPEEDS.iter().enumerate() {
+                    <option key={index} value={choice.id} selected={index == *speed}>
+                        { choice.label(*measured).to_string() }
                     </option>
                 }
             </select>
@@ -194,10 +189,10 @@ fn other_timeline(other: OtherFuture, on_action: &Callback<Action>) -> Html {
         <div class="parted">
             { icon(icon::FORK) }
             <p role="status">
-                { format!(
-                    "Two timelines start at event {}: this one, and another with {} more.",
-                    words::count(other.at),
-                    words::events(other.end.saturating_sub(other.at))
+                { t!(
+                    "transport-other-timeline",
+                    event = Arg::Count(other.at),
+                    count = Arg::Count(other.end.saturating_sub(other.at)),
                 ) }
             </p>
             <button
@@ -205,7 +200,7 @@ fn other_timeline(other: OtherFuture, on_action: &Callback<Action>) -> Html {
                 class="link"
                 onclick={on_action.reform(|_| Action::SwitchTimeline)}
             >
-                { "Switch timeline" }
+                { t!("transport-switch-timeline") }
             </button>
         </div>
     }

@@ -1,10 +1,11 @@
-//! The line of a solution or example that is played, in the place of the timeline.
+//! The current line of a solution or example. It replaces the timeline during playback.
 
+use catalogue::t;
+use picture::icon::{self, filled_icon};
 use yew::prelude::*;
 
 use crate::app::action::Action;
 use crate::session_controller::solution::Caption;
-use picture::icon::{self, filled_icon};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ReplayProps {
@@ -21,8 +22,8 @@ pub(super) fn Replay(props: &ReplayProps) -> Html {
                 type="button"
                 class="button"
                 data-kind="icon"
-                aria-label="Back one line"
-                title="Back one line"
+                aria-label={t!("transport-line-back")}
+                title={t!("transport-line-back")}
                 onclick={on_action.reform(|_| Action::PlayLineAgain)}
             >
                 { filled_icon(icon::SKIP_BACK) }

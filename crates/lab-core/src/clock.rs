@@ -2,6 +2,8 @@
 //!
 //! Real time is an argument, so the page and the tests of the lessons share this code.
 
+use catalogue::{Arg, Message, msg};
+
 use crate::explain::pace::Happening;
 use crate::session::{Progress, Session};
 
@@ -9,33 +11,58 @@ use crate::session::{Progress, Session};
 pub struct Speed {
     /// Simulated time compared with real time.
     rate: f64,
-    /// Its name in links and addresses.
+    /// The speed's name in links and addresses.
     pub id: &'static str,
-    /// Its label.
-    pub label: &'static str,
+    label: Label,
 }
 
-const fn speed(rate: f64, id: &'static str, label: &'static str) -> Speed {
+/// The kind of label that a speed has, with its factor.
+#[derive(Clone, Copy)]
+enum Label {
+    Story,
+    Slower(u16),
+    RealTime,
+    Faster(u16),
+    Fastest,
+}
+
+impl Speed {
+    /// The label in the list of speeds. The fastest one includes [`Clock::measured_speed`].
+    pub fn label(&self, measured: Option<u64>) -> Message {
+        match (self.label, measured) {
+            (Label::Story, _) => msg!("transport-speed-story"),
+            (Label::Slower(factor), _) => msg!("transport-speed-slower", factor),
+            (Label::RealTime, _) => msg!("transport-speed-real"),
+            (Label::Faster(factor), _) => msg!("transport-speed-faster", factor),
+            (Label::Fastest, None) => msg!("transport-speed-fastest"),
+            (Label::Fastest, Some(factor)) => {
+                msg!("transport-speed-fastest-measured", factor = Arg::Count(factor))
+            }
+        }
+    }
+}
+
+const fn speed(rate: f64, id: &'static str, label: Label) -> Speed {
     Speed { rate, id, label }
 }
 
 /// The speeds. The first one changes with what happens; the last one is as fast as the machine can
 /// simulate.
 pub const SPEEDS: [Speed; 14] = [
-    speed(0.5, "story", "Follow the story"),
-    speed(0.001, "1/1000", "1000× slower"),
-    speed(0.01, "1/100", "100× slower"),
-    speed(0.02, "1/50", "50× slower"),
-    speed(0.05, "1/20", "20× slower"),
-    speed(0.1, "1/10", "10× slower"),
-    speed(0.2, "1/5", "5× slower"),
-    speed(0.5, "1/2", "2× slower"),
-    speed(1.0, "1", "Real time"),
-    speed(3.0, "3", "3× faster"),
-    speed(10.0, "10", "10× faster"),
-    speed(100.0, "100", "100× faster"),
-    speed(1_000.0, "1000", "1000× faster"),
-    speed(f64::INFINITY, "max", "Fastest"),
+    speed(0.5, "story", Label::Story),
+    speed(0.001, "1/1000", Label::Slower(1000)),
+    speed(0.01, "1/100", Label::Slower(100)),
+    speed(0.02, "1/50", Label::Slower(50)),
+    speed(0.05, "1/20", Label::Slower(20)),
+    speed(0.1, "1/10", Label::Slower(10)),
+    speed(0.2, "1/5", Label::Slower(5)),
+    speed(0.5, "1/2", Label::Slower(2)),
+    speed(1.0, "1", Label::RealTime),
+    speed(3.0, "3", Label::Faster(3)),
+    speed(10.0, "10", Label::Faster(10)),
+    speed(100.0, "100", Label::Faster(100)),
+    speed(1_000.0, "1000", Label::Faster(1000)),
+    speed(f64::INFINITY, "max", Label::Fastest),
 ];
 
 /// The index of "Follow the story".
@@ -56,8 +83,8 @@ const DEFAULT_SPEED: usize = 6;
 /// Real milliseconds after which time runs faster for a command that is still waiting.
 const PATIENCE_MS: f64 = 1_200.0;
 
-/// The same while something happens that the reader follows: enough for an election and a write. Some elections never
-/// end.
+/// Replaces [`PATIENCE_MS`] during slow motion. It is long enough for an election and a write, and
+/// limited because some elections never end.
 const STORY_PATIENCE_MS: f64 = 8_000.0;
 
 /// Maximum real milliseconds per frame, so that time does not jump after the page was suspended.
@@ -67,7 +94,7 @@ const STEP_MS_MAX: f64 = 100.0;
 /// is slow.
 pub const EVENTS_PER_CHECK: u32 = 100;
 
-/// Who gives the session its lines.
+/// The source of the session's command lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Driver {
     /// The reader. Time passes between two lines, unless it is paused.
@@ -79,7 +106,7 @@ pub enum Driver {
 /// The virtual time that is shown. It runs smoothly between events.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Clock {
-    /// Whether the reader started it.
+    /// Whether the reader has started the clock.
     pub playing: bool,
     /// An index into [`SPEEDS`].
     pub speed: usize,

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use catalogue::t;
 use lab_core::explain::view::{ClientView, Condition, LinkView, StageView};
 use yew::prelude::*;
 
@@ -50,7 +51,7 @@ pub fn ClusterPicture(props: &ClusterPictureProps) -> Html {
                 id="stage"
                 class="stage-picture"
                 role="group"
-                aria-label="Links between the nodes"
+                aria-label={t!("picture-links")}
                 tabindex="-1"
                 viewBox={view_box.clone()}
                 {onclick}
@@ -77,7 +78,7 @@ pub fn ClusterPicture(props: &ClusterPictureProps) -> Html {
             <svg
                 class="stage-picture stage-top"
                 role="group"
-                aria-label="Nodes. Arrow keys move between them, and Enter opens a menu."
+                aria-label={t!("picture-nodes")}
                 viewBox={view_box}
             >
                 if layout.is_roomy() {
@@ -89,7 +90,7 @@ pub fn ClusterPicture(props: &ClusterPictureProps) -> Html {
                 }
                 if let Some((at, em)) = partition_label(view, &layout, &cards) {
                     <text class="wall-name" x={px(at.x)} y={px(at.y)} font-size={px(em)}>
-                        { "partition" }
+                        { t!("picture-partition") }
                     </text>
                 }
                 <g>
@@ -134,8 +135,8 @@ fn client_cards<'a>(view: &'a StageView, layout: &Layout) -> Vec<(&'a ClientView
     clients.zip(places).map(|((client, node), at)| (client, node, at)).collect()
 }
 
-/// The label of a partition: the centre of its baseline and its font size. It stands at an end of a
-/// wall, where it covers nothing.
+/// The label of a partition: the centre of its baseline and its font size. It is placed at an end
+/// of a wall, where it covers nothing.
 fn partition_label(
     view: &StageView,
     layout: &Layout,

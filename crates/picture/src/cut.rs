@@ -2,7 +2,7 @@
 
 use lab_core::explain::view::{Condition, StageView};
 
-use super::geometry::{Layout, Point};
+use crate::geometry::{Layout, Point};
 use crate::words;
 
 /// The lines of the script language that cut the links between two points; `None` if there are
@@ -73,10 +73,10 @@ fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
 mod tests {
     use lab_core::session::{Opening, Session};
 
-    use super::super::geometry::Size;
     use super::*;
+    use crate::geometry::Size;
 
-    /// Draws a line from left to right, this far down the stage.
+    /// Draws a line between two points, given as fractions of the stage's size.
     fn drawn(setup: &str, from: (f64, f64), to: (f64, f64)) -> Option<String> {
         let setup = setup.to_owned();
         let opening = Opening { nodes: 5, setup, ..Opening::default() };

@@ -7,7 +7,7 @@ use std::pin::pin;
 use std::rc::Rc;
 use std::sync::mpsc;
 
-use catalogue::Catalogue;
+use catalogue::{Catalogue, t};
 use lab_core::explain::view::StageView;
 use lab_core::lesson::LessonData;
 use lab_core::session::{Opening, Session};
@@ -20,10 +20,7 @@ use crate::status;
 use crate::still::still;
 use crate::story::{self, Story};
 
-/// Stands where the lab has the controls of time.
-const LOADING: &str = "Loading the simulator…";
-
-/// The windows that `static/css/first-picture.css` tells apart, and the usual size of the stage in each.
+/// Window classes of `static/css/first-picture.css`, each with its usual stage size.
 const WINDOWS: [(&str, Size); 3] = [
     ("phone", Size { width: 375.0, height: 236.0 }),
     ("tablet", Size { width: 820.0, height: 355.0 }),
@@ -44,7 +41,9 @@ fn Picture(props: &PictureProps) -> Html {
     html! {
         for (window, size) in WINDOWS {
             <div data-window={window}>
-                <ClusterPicture view={&props.view} {size}>{ still(&props.view, size) }</ClusterPicture>
+                <ClusterPicture view={&props.view} {size}>
+                    { still(&props.view, size) }
+                </ClusterPicture>
             </div>
         }
     }
@@ -97,12 +96,12 @@ pub fn share_picture(of: PictureOf, lines: &str) -> Result<String, String> {
     Ok(without_live_attributes(&render::<Shared>(session.stage())))
 }
 
-/// Like [`share_picture`], for an embedded lab with these options. Returns its sentence, too.
+/// Like [`share_picture`], for an embedded lab with these options. Also returns the diagnosis.
 ///
 /// # Errors
 /// The script cannot be run; the text says why.
 pub fn embedded_picture(nodes: u8, seed: u64, script: &str) -> Result<(String, String), String> {
-    // Alone first, so that an error has the script's own line number.
+    // Parse the script by itself first, so that an error has the right line number.
     Session::parse(script).map_err(|error| error.to_string())?;
     let setup = format!("{}\n{script}", Opening::sandbox().setup);
     let session = Session::new(Opening { nodes, seed, setup, ..Opening::sandbox() });
@@ -124,6 +123,7 @@ pub fn first_picture(of: PictureOf) -> Result<String, String> {
     let session = Session::new(of.opening()).map_err(|error| error.to_string())?;
     let view = session.stage();
     let label = escape(&view.diagnosis.to_string());
+    let loading = escape(&t!("picture-loading"));
     let diagnosis = without_live_attributes(&render::<Diagnosis>(view.clone()));
     let picture = without_live_attributes(&render::<Picture>(view.clone()));
     let story = match of {
@@ -134,7 +134,7 @@ pub fn first_picture(of: PictureOf) -> Result<String, String> {
         "<div class=\"lab-card first-picture\">\
          <div class=\"lab-head\">{diagnosis}</div>\
          <div class=\"stage-wrap\"><div class=\"stage\" role=\"img\" aria-label=\"{label}\">{picture}</div></div>{story}\
-         <p class=\"first-picture-time\">{LOADING}</p></div><div class=\"lab-dock\"></div>"
+         <p class=\"first-picture-time\">{loading}</p></div><div class=\"lab-dock\"></div>"
     ))
 }
 
@@ -156,7 +156,7 @@ where
     receiver.recv().expect("rendering does not panic")
 }
 
-/// Removes [`LIVE_ATTRIBUTES`] from rendered HTML, in which quotation marks stand only around values.
+/// Removes [`LIVE_ATTRIBUTES`] from HTML that has quotation marks only around attribute values.
 fn without_live_attributes(html: &str) -> String {
     let mut html = html.to_owned();
     for name in LIVE_ATTRIBUTES {

@@ -2,7 +2,7 @@
 
 use lab_core::explain::view::FlightView;
 
-use super::geometry::{Layout, Point, share};
+use crate::geometry::{Layout, Point, share};
 
 /// Half the width of a small message.
 pub fn message_unit(layout: &Layout) -> f64 {
@@ -43,8 +43,8 @@ pub fn at(layout: &Layout, flight: &FlightView, now: f64) -> Option<Point> {
     }
 }
 
-/// The message `step` places after the selected one, in a circle. If that one has arrived, the
-/// search starts at the next. Messages are in the order of their numbers.
+/// The message `step` places after the selected one, wrapping around. If the selected message has
+/// arrived, the search starts at the next one. `flights` must be sorted by id.
 pub fn select(flights: &[FlightView], selected: Option<u64>, step: i32) -> Option<u64> {
     let count = i32::try_from(flights.len()).ok().filter(|count| *count > 0)?;
     let after = flights.partition_point(|flight| Some(flight.id) < selected) as i32;
@@ -66,25 +66,16 @@ pub fn under(layout: &Layout, flights: &[FlightView], now: f64, pointer: Point) 
 
 #[cfg(test)]
 mod tests {
-    use lab_core::explain::view::FlightKind;
+    use lab_core::session::{Opening, Session};
 
-    use super::super::geometry::Size;
     use super::*;
+    use crate::geometry::Size;
 
     fn flight(dies_micros: Option<u64>) -> FlightView {
-        FlightView {
-            id: 17,
-            from: 1,
-            to: 2,
-            kind: FlightKind::Heartbeat,
-            name: "Heartbeat",
-            label: String::new(),
-            text: String::new(),
-            term: 1,
-            sent_micros: 1_000,
-            arrives_micros: 3_000,
-            dies_micros,
-        }
+        let opening = Opening { setup: "until leader".to_owned(), ..Opening::default() };
+        let any = Session::new(opening).unwrap().stage().flights.remove(0);
+        let (sent_micros, arrives_micros) = (1_000, 3_000);
+        FlightView { id: 17, from: 1, to: 2, sent_micros, arrives_micros, dies_micros, ..any }
     }
 
     #[test]

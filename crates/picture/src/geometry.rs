@@ -33,7 +33,7 @@ pub struct Point {
 
 impl Point {
     /// The point on the way to `other`, after `share` (0 to 1) of it.
-    pub fn toward(self, other: Point, share: f64) -> Point {
+    pub(crate) fn toward(self, other: Point, share: f64) -> Point {
         Point { x: self.x + (other.x - self.x) * share, y: self.y + (other.y - self.y) * share }
     }
 
@@ -54,9 +54,9 @@ impl fmt::Display for Point {
 /// The size of the stage or of something on it, in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Size {
-    /// From left to right.
+    /// Horizontal size.
     pub width: f64,
-    /// From top to bottom.
+    /// Vertical size.
     pub height: f64,
 }
 
@@ -70,8 +70,11 @@ impl fmt::Display for Size {
 /// The curve that messages from one node to another follow, between the edges of the nodes.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Arc {
+    /// The point at the sender's edge.
     pub start: Point,
-    pub bend: Point,
+    /// The control point of the quadratic Bézier curve.
+    pub(crate) bend: Point,
+    /// The point at the receiver's edge.
     pub end: Point,
 }
 
@@ -91,7 +94,7 @@ impl Arc {
     }
 
     /// An arrowhead on the curve, `reach` pixels long, as the `d` of an SVG path.
-    pub fn arrow(self, share: f64, reach: f64) -> String {
+    pub(crate) fn arrow(self, share: f64, reach: f64) -> String {
         let (tip, back) = self.across(share, reach);
         let tail = |side: f64| Point {
             x: tip.x - back.x - back.y * side,
@@ -101,7 +104,7 @@ impl Arc {
     }
 
     /// A bar across the curve.
-    pub fn bar(self, share: f64, reach: f64) -> String {
+    pub(crate) fn bar(self, share: f64, reach: f64) -> String {
         let (at, along) = self.across(share, reach);
         let end = |side: f64| Point { x: at.x - along.y * side, y: at.y + along.x * side };
         format!("M{}L{}", end(1.0), end(-1.0))
@@ -117,7 +120,7 @@ impl Arc {
     }
 
     /// The curve as the `d` of an SVG path.
-    pub fn path(self) -> String {
+    pub(crate) fn path(self) -> String {
         format!("M{}Q{} {}", self.start, self.bend, self.end)
     }
 }
@@ -140,7 +143,7 @@ impl Layout {
     }
 
     /// Places `nodes` on an ellipse, with room for logs below them and clients at the sides.
-    pub fn new(size: Size, nodes: u8) -> Layout {
+    pub(crate) fn new(size: Size, nodes: u8) -> Layout {
         let size = Size { width: size.width.max(200.0), height: size.height.max(140.0) };
         let crowd = if nodes > 5 { 0.085 } else { 0.095 };
         let radius = (size.height * crowd).min(size.width * 0.066).clamp(19.0, 130.0);
@@ -216,7 +219,7 @@ impl Layout {
     /// If the nodes of each group are neighbours, the lines meet in the middle. Otherwise one group
     /// is taken as the main one, and every other stretch of the ring gets a line of its own. Nodes
     /// without a group are ignored.
-    pub fn walls(&self, groups: &[Vec<u8>]) -> Vec<Wall> {
+    pub(crate) fn walls(&self, groups: &[Vec<u8>]) -> Vec<Wall> {
         let group_of = |id: u8| groups.iter().position(|group| group.contains(&id));
         let ring: Vec<(u8, usize)> =
             (1..=self.nodes).filter_map(|id| Some((id, group_of(id)?))).collect();
@@ -269,21 +272,21 @@ impl Layout {
     fn clamp(&self, point: Point) -> Point {
         Point {
             x: point.x.clamp(4.0, self.size.width - 4.0),
-            // Above that is the legend.
+            // Leaves room for the legend at the top.
             y: point.y.clamp(30.0, self.size.height - 4.0),
         }
     }
 
     /// The area that a node covers, with the log below it.
-    pub fn ground(&self, id: u8) -> Rect {
+    pub(crate) fn ground(&self, id: u8) -> Rect {
         let Point { x, y } = self.node(id);
         let r = self.radius;
         Rect { x: x - r * 1.45, y: y - r * 1.35, width: r * 2.9, height: r * 3.4 }
     }
 
-    /// The upper left corners of the clients' cards. Each card stands beside the node that its
-    /// client asked, where it covers nothing if there is room.
-    pub fn cards(&self, asked: &[u8], card: Size) -> Vec<Point> {
+    /// The upper left corners of the clients' cards. Each card is placed beside the node that its
+    /// client asked, and covers nothing if there is room.
+    pub(crate) fn cards(&self, asked: &[u8], card: Size) -> Vec<Point> {
         let mut taken: Vec<Rect> = (1..=self.nodes).map(|id| self.ground(id)).collect();
         asked
             .iter()
@@ -318,11 +321,11 @@ impl Layout {
     }
 
     /// The rectangle, moved into the box.
-    pub fn inside(&self, rect: Rect) -> Rect {
+    pub(crate) fn inside(&self, rect: Rect) -> Rect {
         let Size { width, height } = self.size;
         Rect {
             x: rect.x.min(width - rect.width - 8.0).max(8.0),
-            // Above that is the legend.
+            // Leaves room for the legend at the top.
             y: rect.y.min(height - rect.height - 8.0).max(30.0),
             ..rect
         }
@@ -346,31 +349,31 @@ impl Gap {
 
 /// A line between the groups of a partition.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Wall {
+pub(crate) struct Wall {
     /// The `d` of an SVG path.
-    pub path: String,
-    /// Its outer ends.
-    pub ends: [Point; 2],
+    pub(crate) path: String,
+    /// The two outer ends of the line.
+    pub(crate) ends: [Point; 2],
 }
 
 /// An area of the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Rect {
-    pub x: f64,
-    pub y: f64,
-    pub width: f64,
-    pub height: f64,
+pub(crate) struct Rect {
+    pub(crate) x: f64,
+    pub(crate) y: f64,
+    pub(crate) width: f64,
+    pub(crate) height: f64,
 }
 
 impl Rect {
     /// Whether a point lies in the area.
-    pub fn contains(self, point: Point) -> bool {
+    pub(crate) fn contains(self, point: Point) -> bool {
         (self.x..self.x + self.width).contains(&point.x)
             && (self.y..self.y + self.height).contains(&point.y)
     }
 
     /// Whether two areas overlap.
-    pub fn meets(self, other: Rect) -> bool {
+    pub(crate) fn meets(self, other: Rect) -> bool {
         let apart = self.x >= other.x + other.width
             || other.x >= self.x + self.width
             || self.y >= other.y + other.height

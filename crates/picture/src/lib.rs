@@ -36,12 +36,12 @@ use self::menu::Target;
 pub enum StageAction {
     /// Open the menu of a node, link or message.
     OpenMenu(Target),
-    /// Click on the background: a message may be there.
+    /// Click on the background, which selects a message at that point.
     Click(Point),
     /// Cut the links that a line between two points crosses.
     Cut(Point, Point),
-    /// Select a message by keyboard: so many after the selected one.
+    /// Move the keyboard's selection forward or back by this number of messages.
     SelectFlight(i32),
-    /// Move the focus from a node or link to another of its kind, so many places on.
+    /// Move the focus forward or back by this number of nodes or links.
     MoveFocus(Target, i32),
 }

@@ -1,11 +1,12 @@
 //! The two directions between a pair of nodes.
 
+use catalogue::t;
 use lab_core::explain::view::LinkView;
 use yew::prelude::*;
 
 use crate::StageAction;
 use crate::geometry::{Arc, Layout, Point};
-use crate::menu::{Target, link_state};
+use crate::menu::Target;
 use crate::menu_button::menu_button;
 use crate::words::{self, px};
 
@@ -26,18 +27,15 @@ pub(crate) fn LinkPair(props: &LinkPairProps) -> Html {
     let LinkPairProps { there, back, layout, focusable, on_action } = props;
     let (a, b) = (there.from, there.to);
     let target = Target::Link(a, b);
-    let label = format!(
-        "Link n{a} – n{b}. n{a} to n{b}: {}. n{b} to n{a}: {}",
-        link_state(there),
-        link_state(back)
-    );
+    let name = t!("picture-link", first = words::node(a), second = words::node(b));
+    let label = [name, direction_label(there), direction_label(back)].join(" ");
     let (there_arc, back_arc) = (layout.arc(a, b), layout.arc(b, a));
     let straight = Arc {
         start: there_arc.start.toward(back_arc.end, 0.5),
         bend: there_arc.at(0.5).toward(back_arc.at(0.5), 0.5),
         end: there_arc.end.toward(back_arc.start, 0.5),
     };
-    // All three lines: a horizontal one alone has no height, and screen readers would not find it.
+    // The hit area has all three lines, because screen readers skip a shape without height.
     let hit = straight.path() + &there_arc.path() + &back_arc.path();
     let hit_area = html! {
         <path class="link-hit" d={hit} stroke-width={px((layout.radius * 0.9).max(24.0))} />
@@ -60,6 +58,31 @@ pub(crate) fn LinkPair(props: &LinkPairProps) -> Html {
             </g>
         </g>
     }
+}
+
+/// The state of one direction, for screen readers.
+fn direction_label(link: &LinkView) -> String {
+    let (from, to) = (words::node(link.from), words::node(link.to));
+    if link.cut {
+        return t!("picture-link-cut", from, to);
+    }
+    let latency = words::span(link.latency_micros);
+    with_faults(t!("picture-link-latency", from, to, latency), link)
+}
+
+/// Appends one sentence for each fault of a direction that isn't cut.
+pub(crate) fn with_faults(first: String, link: &LinkView) -> String {
+    let mut sentences = vec![first];
+    if link.clogged {
+        sentences.push(t!("picture-link-clogged"));
+    }
+    if link.loss_ppm > 0 {
+        sentences.push(t!("picture-link-loss", share = words::per_cent(link.loss_ppm)));
+    }
+    if link.duplicate_ppm > 0 {
+        sentences.push(t!("picture-link-duplicates", share = words::per_cent(link.duplicate_ppm)));
+    }
+    sentences.join(" ")
 }
 
 /// A dotted line with a gap in the middle.
@@ -90,7 +113,7 @@ fn direction(link: &LinkView, arc: Arc, only_one_cut: bool, layout: &Layout) -> 
     }
 }
 
-/// The state in style sheets.
+/// Name of the link's state in style sheets.
 fn state(link: &LinkView) -> &'static str {
     if link.cut {
         "cut"
@@ -105,46 +128,66 @@ fn state(link: &LinkView) -> &'static str {
     }
 }
 
-/// How the links differ from the usual one: a note beside each direction, or one if both are alike.
+/// Notes on unusual settings: one beside each direction, or a single one if both are the same.
 fn notes(there: &LinkView, back: &LinkView, straight: Arc, layout: &Layout) -> Html {
     if !layout.is_roomy() || (there.cut && back.cut) {
         return Html::default();
     }
-    let text = |at: Point, note: String| {
+    let text = |at: Point, note: Note| {
         html! {
-            if !note.is_empty() {
-                <text class="arc-note" x={px(at.x)} y={px(at.y + 4.0)}>{ note }</text>
+            if note != Note::default() {
+                <text class="arc-note" x={px(at.x)} y={px(at.y + 4.0)}>{ note.text() }</text>
             }
         }
     };
-    if note(there) == note(back) {
-        return text(straight.at(0.4), note(there));
+    let (there_note, back_note) = (Note::of(there), Note::of(back));
+    if there_note == back_note {
+        return text(straight.at(0.4), there_note);
     }
     html! {
         <>
-            { text(layout.arc(there.from, there.to).at(0.3), note(there)) }
-            { text(layout.arc(back.from, back.to).at(0.3), note(back)) }
+            { text(layout.arc(there.from, there.to).at(0.3), there_note) }
+            { text(layout.arc(back.from, back.to).at(0.3), back_note) }
         </>
     }
 }
 
-/// How one direction differs from the usual link; empty if it doesn't.
-fn note(link: &LinkView) -> String {
-    if link.cut {
-        return String::new();
+/// The settings of one direction that differ from the cluster's defaults.
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Note {
+    clogged: bool,
+    latency_micros: Option<u64>,
+    loss_ppm: Option<u32>,
+    duplicate_ppm: Option<u32>,
+}
+
+impl Note {
+    fn of(link: &LinkView) -> Note {
+        if link.cut {
+            return Note::default();
+        }
+        Note {
+            clogged: link.clogged,
+            latency_micros: link.odd_latency.then_some(link.latency_micros),
+            loss_ppm: link.odd_loss.then_some(link.loss_ppm),
+            duplicate_ppm: (link.duplicate_ppm > 0).then_some(link.duplicate_ppm),
+        }
     }
-    let mut parts = Vec::new();
-    if link.clogged {
-        parts.push("clogged".to_owned());
+
+    fn text(self) -> String {
+        let mut labels = Vec::new();
+        if self.clogged {
+            labels.push(t!("picture-note-clogged"));
+        }
+        if let Some(micros) = self.latency_micros {
+            labels.push(words::span(micros));
+        }
+        if let Some(ppm) = self.loss_ppm {
+            labels.push(format!("−{}", words::per_cent(ppm)));
+        }
+        if let Some(ppm) = self.duplicate_ppm {
+            labels.push(t!("picture-note-duplicates", share = words::per_cent(ppm)));
+        }
+        labels.join(" · ")
     }
-    if link.odd_latency {
-        parts.push(words::span(link.latency_micros));
-    }
-    if link.odd_loss {
-        parts.push(format!("−{}", words::per_cent(link.loss_ppm)));
-    }
-    if link.duplicate_ppm > 0 {
-        parts.push(format!("{} twice", words::per_cent(link.duplicate_ppm)));
-    }
-    parts.join(" · ")
 }

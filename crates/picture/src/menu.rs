@@ -1,9 +1,11 @@
 //! Contents of the menus: labels for the reader and lines for the session.
 
+use catalogue::t;
 use lab_core::explain::view::{
     Condition, Disk, FlightView, LinkView, NodeView, Role, Seat, StageView,
 };
 
+use crate::link::with_faults;
 use crate::words;
 
 /// A node, link or message with a menu.
@@ -13,7 +15,7 @@ pub enum Target {
     Node(u8),
     /// Both directions between two nodes, the lower one first.
     Link(u8, u8),
-    /// A message under way.
+    /// A message in flight.
     Flight(u64),
 }
 
@@ -31,24 +33,27 @@ impl Target {
 /// An action in a menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MenuItem {
+    /// The text of the button.
     pub label: String,
-    /// The lines that it runs.
+    /// The command lines that the action runs.
     pub line: String,
 }
 
 /// A setting with a few values to choose from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// `Latency`.
-    pub name: &'static str,
+    /// The setting's label, such as "Latency".
+    pub name: String,
     /// The values, and whether each is the current one.
     pub values: Vec<(MenuItem, bool)>,
 }
 
 /// The contents of a menu.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Menu {
-    /// `n2`, `n1 – n3`, `m17`.
+    /// The node, link or message that the menu belongs to.
+    pub target: Target,
+    /// The heading, such as `n2` or `n1 – n3`.
     pub title: String,
     /// Facts about the node, link or message.
     pub facts: Vec<String>,
@@ -56,7 +61,7 @@ pub struct Menu {
     pub items: Vec<MenuItem>,
     /// The node that "Inspect" shows.
     pub inspect: Option<u8>,
-    /// The settings: for a link, those of both directions together and of each.
+    /// Named groups of settings. A link has one for both directions and one for each direction.
     pub settings: Vec<(String, Vec<Setting>)>,
 }
 
@@ -75,8 +80,8 @@ pub fn menu(target: Target, view: &StageView) -> Option<Menu> {
     }
 }
 
-fn item(label: impl Into<String>, line: impl Into<String>) -> MenuItem {
-    MenuItem { label: label.into(), line: line.into() }
+fn item(label: String, line: String) -> MenuItem {
+    MenuItem { label, line }
 }
 
 fn node_menu(node: &NodeView, view: &StageView) -> Menu {
@@ -84,51 +89,54 @@ fn node_menu(node: &NodeView, view: &StageView) -> Menu {
     let mut items = Vec::new();
     // The most frequent actions come first: the page puts "Inspect" after the third.
     match node.condition {
-        Condition::Running | Condition::Paused => items.push(item("Crash", format!("crash n{id}"))),
+        Condition::Running | Condition::Paused => {
+            items.push(item(t!("node-menu-crash"), format!("crash n{id}")))
+        }
         // A removed member could not rejoin.
         Condition::Crashed if node.seat != Seat::None => {
-            items.push(item("Restart", format!("restart n{id}")));
+            items.push(item(t!("node-menu-restart"), format!("restart n{id}")));
         }
-        Condition::Unstarted => items.push(item("Start it", format!("start n{id}"))),
+        Condition::Unstarted => items.push(item(t!("node-menu-start"), format!("start n{id}"))),
         Condition::Crashed | Condition::Destroyed | Condition::Removed => {}
     }
     if node.seat != Seat::None {
         items.extend(link_items(id, view));
     }
     match node.condition {
-        Condition::Running => items.push(item("Pause", format!("pause n{id}"))),
-        Condition::Paused => items.insert(0, item("Resume", format!("resume n{id}"))),
+        Condition::Running => items.push(item(t!("node-menu-pause"), format!("pause n{id}"))),
+        Condition::Paused => items.insert(0, item(t!("node-menu-resume"), format!("resume n{id}"))),
         Condition::Crashed | Condition::Destroyed | Condition::Unstarted | Condition::Removed => {}
     }
     if node.condition == Condition::Running {
         if view.leader.is_some() && view.leader != Some(id) {
-            items.push(item("Make it the leader", format!("transfer n{id}")));
+            items.push(item(t!("node-menu-transfer"), format!("transfer n{id}")));
         }
-        items.push(item("Crash with a torn disk write", format!("tear n{id}")));
-        items.push(item("Destroy its machine", format!("destroy n{id}")));
+        items.push(item(t!("node-menu-tear"), format!("tear n{id}")));
+        items.push(item(t!("node-menu-destroy"), format!("destroy n{id}")));
         items.push(if node.clock_ppm == 1_000_000 {
-            item("Let its clock run 1.5 × as fast", format!("clock n{id} 1.5x"))
+            item(t!("node-menu-fast-clock"), format!("clock n{id} 1.5x"))
         } else {
-            item("Correct its clock", format!("clock n{id} 1x"))
+            item(t!("node-menu-correct-clock"), format!("clock n{id} 1x"))
         });
-        // Longer than any election timeout, so that a leader always loses its office.
+        // Longer than any election timeout, so that a leader is always replaced.
         items.push(if node.disk == Disk::Quick {
-            item("Give it a slow disk", format!("set sync-latency n{id} 2500ms"))
+            item(t!("node-menu-slow-disk"), format!("set sync-latency n{id} 2500ms"))
         } else {
-            item("Give it a fast disk", format!("set sync-latency n{id} 2ms"))
+            item(t!("node-menu-fast-disk"), format!("set sync-latency n{id} 2ms"))
         });
     }
     match node.seat {
         Seat::Learner => {
-            items.push(item("Let it vote", format!("etcdctl member promote $n{id}")));
-            items.push(item("Remove it from the cluster", format!("etcdctl member remove $n{id}")));
+            items.push(item(t!("node-menu-promote"), format!("etcdctl member promote $n{id}")));
+            items.push(item(t!("node-menu-remove"), format!("etcdctl member remove $n{id}")));
         }
         Seat::Voter if view.quorum.voters > 1 => {
-            items.push(item("Remove it from the cluster", format!("etcdctl member remove $n{id}")));
+            items.push(item(t!("node-menu-remove"), format!("etcdctl member remove $n{id}")));
         }
         Seat::Voter | Seat::None => {}
     }
     Menu {
+        target: Target::Node(id),
         title: words::node(id),
         facts: node_facts(node),
         items,
@@ -142,7 +150,7 @@ fn link_items(id: u8, view: &StageView) -> Vec<MenuItem> {
     let mut items = Vec::new();
     let mine = || view.links.iter().filter(|link| link.from == id || link.to == id);
     if mine().any(|link| !link.cut) {
-        items.push(item("Isolate: cut all its links", format!("isolate n{id}")));
+        items.push(item(t!("node-menu-isolate"), format!("isolate n{id}")));
     }
     if mine().any(|link| link.cut) {
         let others = view.nodes.iter().map(|other| other.id).filter(|other| *other != id);
@@ -150,29 +158,27 @@ fn link_items(id: u8, view: &StageView) -> Vec<MenuItem> {
             mine().any(|link| link.cut && (link.from == *other || link.to == *other))
         });
         let lines: Vec<String> = cut_from.map(|other| format!("heal n{id} n{other}")).collect();
-        items.push(item("Heal all its links", lines.join("\n")));
+        items.push(item(t!("node-menu-heal"), lines.join("\n")));
     }
     items
 }
 
 fn node_facts(node: &NodeView) -> Vec<String> {
-    let mut facts = vec![format!(
-        "{}, term {}",
-        words::standing(node.condition, node.seat, node.role),
-        node.term
-    )];
+    let standing = words::standing(node.condition, node.seat, node.role);
+    let mut facts = vec![t!("node-menu-standing", standing, term = node.term)];
     if let Some(vote) = node.vote {
-        facts.push(format!("voted for {}", words::node(vote)));
+        facts.push(t!("node-menu-vote", node = words::node(vote)));
     }
-    facts.push(format!(
-        "log to {}, on disk to {}, committed to {}",
-        node.last_index, node.durable, node.commit
-    ));
+    facts.push(t!("node-menu-log", last = node.last_index));
+    facts.push(t!("node-menu-saved", durable = node.durable, commit = node.commit));
     if node.role == Role::Leader {
         facts.extend(node.progress.iter().map(|progress| {
-            format!(
-                "n{}: {}, has {}, next {}",
-                progress.node, progress.state, progress.match_index, progress.next_index
+            t!(
+                "node-menu-progress",
+                node = words::node(progress.node),
+                state = progress.state,
+                matched = progress.match_index,
+                next = progress.next_index,
             )
         }));
     }
@@ -181,126 +187,126 @@ fn node_facts(node: &NodeView) -> Vec<String> {
 
 fn link_menu(there: &LinkView, back: &LinkView) -> Menu {
     let (a, b) = (there.from, there.to);
-    let mut items = Vec::new();
-    match (there.cut, back.cut) {
+    let (forward, backward) = (direction_item(there, back), direction_item(back, there));
+    let items = match (there.cut, back.cut) {
         (false, false) => {
-            items.push(item("Cut both ways", format!("cut n{a} n{b}")));
-            items.push(item(format!("Cut n{a} → n{b}"), format!("cut n{a} -> n{b}")));
-            items.push(item(format!("Cut n{b} → n{a}"), format!("cut n{b} -> n{a}")));
+            vec![item(t!("link-menu-cut-both"), format!("cut n{a} n{b}")), forward, backward]
         }
         (true, true) => {
-            items.push(item("Heal both ways", format!("heal n{a} n{b}")));
-            items.push(item(format!("Heal n{a} → n{b}"), format!("heal n{a} -> n{b}")));
-            items.push(item(format!("Heal n{b} → n{a}"), format!("heal n{b} -> n{a}")));
+            vec![item(t!("link-menu-heal-both"), format!("heal n{a} n{b}")), forward, backward]
         }
-        (true, false) => {
-            items.push(item(format!("Heal n{a} → n{b}"), format!("heal n{a} -> n{b}")));
-            items.push(item(format!("Cut n{b} → n{a} too"), format!("cut n{b} -> n{a}")));
-        }
-        (false, true) => {
-            items.push(item(format!("Heal n{b} → n{a}"), format!("heal n{b} -> n{a}")));
-            items.push(item(format!("Cut n{a} → n{b} too"), format!("cut n{a} -> n{b}")));
-        }
-    }
+        // Healing comes first.
+        (true, false) => vec![forward, backward],
+        (false, true) => vec![backward, forward],
+    };
     let ways = [
-        ("both ways".to_owned(), format!("n{a} n{b}"), [there, back]),
+        (t!("link-menu-both-ways"), format!("n{a} n{b}"), [there, back]),
         (format!("n{a} → n{b}"), format!("n{a} -> n{b}"), [there; 2]),
         (format!("n{b} → n{a}"), format!("n{b} -> n{a}"), [back; 2]),
     ];
-    let facts =
-        [there, back].map(|link| format!("n{} → n{}: {}", link.from, link.to, link_state(link)));
     Menu {
+        target: Target::Link(a, b),
         title: format!("n{a} – n{b}"),
-        facts: facts.into(),
+        facts: vec![direction_fact(there), direction_fact(back)],
         items,
         inspect: None,
         settings: ways.map(|(name, link, of)| (name, link_settings(&link, of))).into(),
     }
 }
 
-/// The settings of one or both directions, which the language calls `link`.
+/// The action that heals one direction if it is cut, and cuts it otherwise.
+fn direction_item(link: &LinkView, opposite: &LinkView) -> MenuItem {
+    let (from, to) = (words::node(link.from), words::node(link.to));
+    let (label, command) = match (link.cut, opposite.cut) {
+        (true, _) => (t!("link-menu-heal", from, to), "heal"),
+        (false, false) => (t!("link-menu-cut", from, to), "cut"),
+        (false, true) => (t!("link-menu-cut-too", from, to), "cut"),
+    };
+    item(label, format!("{command} {from} -> {to}"))
+}
+
+/// The state of one direction as text.
+fn direction_fact(link: &LinkView) -> String {
+    let (from, to) = (words::node(link.from), words::node(link.to));
+    if link.cut {
+        return t!("link-menu-state-cut", from, to);
+    }
+    with_faults(t!("link-menu-state", from, to, latency = words::span(link.latency_micros)), link)
+}
+
+/// The settings of one or both directions. `link` names them as a command does: `n1 -> n2`.
 fn link_settings(link: &str, of: [&LinkView; 2]) -> Vec<Setting> {
     let [one, other] = of;
     let setting =
         |name, word: &str, values: &[(&str, &str)], is: &dyn Fn(&LinkView, usize) -> bool| {
-            let value = |(place, (label, value)): (usize, &(&str, &str))| {
-                (item(*label, format!("{word} {link} {value}")), is(one, place) && is(other, place))
+            let value = |(place, &(label, value)): (usize, &(&str, &str))| {
+                let is_current = is(one, place) && is(other, place);
+                (item(label.to_owned(), format!("{word} {link} {value}")), is_current)
             };
             Setting { name, values: values.iter().enumerate().map(value).collect() }
         };
     let share = |ppm: u32, place: usize| SHARES_PPM.get(place) == Some(&ppm);
+    let clogged = |label, word: &str, clogged: bool| {
+        (item(label, format!("{word} {link}")), one.clogged == clogged && other.clogged == clogged)
+    };
     vec![
-        setting("Latency", "latency", &LATENCIES, &|link, place| {
+        setting(t!("link-menu-latency"), "latency", &LATENCIES, &|link, place| {
             LATENCIES_MICROS.get(place) == Some(&link.latency_micros)
         }),
-        setting("Lost", "loss", &SHARES, &|link, place| share(link.loss_ppm, place)),
-        setting("Twice", "duplicate", &SHARES, &|link, place| share(link.duplicate_ppm, place)),
+        setting(t!("link-menu-loss"), "loss", &SHARES, &|link, place| share(link.loss_ppm, place)),
+        setting(t!("link-menu-duplicates"), "duplicate", &SHARES, &|link, place| {
+            share(link.duplicate_ppm, place)
+        }),
         Setting {
-            name: "Clogged",
-            values: [("no", "unclog", false), ("yes: messages wait", "clog", true)]
-                .map(|(label, word, clogged)| {
-                    let is = one.clogged == clogged && other.clogged == clogged;
-                    (item(label, format!("{word} {link}")), is)
-                })
-                .into(),
+            name: t!("link-menu-clogged"),
+            values: vec![
+                clogged(t!("link-menu-clogged-no"), "unclog", false),
+                clogged(t!("link-menu-clogged-yes"), "clog", true),
+            ],
         },
     ]
 }
 
-/// Choices of latency: the label and the word of the language.
+/// Choices of latency: the label and the command's argument.
 const LATENCIES: [(&str, &str); 4] =
     [("10 ms", "10ms"), ("50 ms", "50ms"), ("200 ms", "200ms"), ("1 s", "1s")];
 const LATENCIES_MICROS: [u64; 4] = [10_000, 50_000, 200_000, 1_000_000];
-/// Choices for shares of messages.
+/// Choices for the percentage of lost or duplicated messages.
 const SHARES: [(&str, &str); 4] = [("0 %", "0%"), ("5 %", "5%"), ("20 %", "20%"), ("50 %", "50%")];
 const SHARES_PPM: [u32; 4] = [0, 50_000, 200_000, 500_000];
 /// Choices of delay.
 const DELAYS: [(&str, &str); 4] =
     [("50 ms", "50ms"), ("200 ms", "200ms"), ("1 s", "1s"), ("5 s", "5s")];
 
-/// The state of one direction as text.
-pub fn link_state(link: &LinkView) -> String {
-    if link.cut {
-        return "cut".to_owned();
-    }
-    let mut text = words::span(link.latency_micros);
-    if link.clogged {
-        text.push_str(", clogged");
-    }
-    if link.loss_ppm > 0 {
-        text.push_str(&format!(", loses {}", words::per_cent(link.loss_ppm)));
-    }
-    if link.duplicate_ppm > 0 {
-        text.push_str(&format!(", {} twice", words::per_cent(link.duplicate_ppm)));
-    }
-    text
-}
-
 fn flight_menu(flight: &FlightView) -> Menu {
     let id = flight.id;
-    let delay = |(label, value): (&str, &str)| (item(label, format!("delay m{id} {value}")), false);
-    let mut facts = vec![flight.content(), format!("term {}", flight.term)];
+    let delay = |(label, value): (&str, &str)| {
+        (item(label.to_owned(), format!("delay m{id} {value}")), false)
+    };
+    let mut facts = vec![flight.content(), t!("flight-menu-term", term = flight.term)];
     if flight.dies_micros.is_some() {
-        facts.push("it will get lost on the way".to_owned());
+        facts.push(t!("flight-menu-lost"));
     }
     Menu {
+        target: Target::Flight(id),
         title: flight_name(flight),
         facts,
         items: vec![
-            item("Drop it", format!("drop m{id}")),
-            item("Duplicate it: it arrives twice", format!("duplicate m{id}")),
+            item(t!("flight-menu-drop"), format!("drop m{id}")),
+            item(t!("flight-menu-duplicate"), format!("duplicate m{id}")),
         ],
         inspect: None,
         settings: vec![(
             String::new(),
-            vec![Setting { name: "Delay by", values: DELAYS.map(delay).into() }],
+            vec![Setting { name: t!("flight-menu-delay"), values: DELAYS.map(delay).into() }],
         )],
     }
 }
 
 /// The name of a message: `m17: Heartbeat, n1 → n2`.
 pub fn flight_name(flight: &FlightView) -> String {
-    format!("m{}: {}, n{} → n{}", flight.id, flight.name, flight.from, flight.to)
+    let (from, to) = (words::node(flight.from), words::node(flight.to));
+    t!("picture-flight", id = flight.id, name = flight.name, from, to)
 }
 
 #[cfg(test)]
@@ -331,7 +337,14 @@ mod tests {
         assert_eq!(lines(&open)[..3], ["cut n1 n3", "cut n1 -> n3", "cut n3 -> n1"]);
         let half = link_menu(&link(1, 3, true), &link(3, 1, false));
         assert_eq!(lines(&half)[..2], ["heal n1 -> n3", "cut n3 -> n1"]);
-        assert_eq!(half.facts, ["n1 → n3: cut", "n3 → n1: 10 ms"]);
+        assert_eq!(half.facts, ["n1 → n3: cut.", "n3 → n1: 10 ms."]);
+    }
+
+    #[test]
+    fn each_fault_of_a_direction_gets_a_sentence() {
+        let faulty = LinkView { clogged: true, loss_ppm: 200_000, ..link(1, 3, false) };
+        let fact = "n1 → n3: 10 ms. It is clogged. It loses 20 % of messages.";
+        assert_eq!(direction_fact(&faulty), fact);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! A node: its disc with role, term and votes, and the end of its log.
 
+use catalogue::t;
 use lab_core::explain::view::{Condition, Disk, LogCell, NodeView, Role, Seat, VotesView};
 use yew::prelude::*;
 
@@ -11,7 +12,7 @@ use crate::words::{self, px};
 
 /// Number of log entries shown below a node.
 const LOG_CELLS: u64 = 6;
-/// Distance from one of its squares to the next, in widths of a square.
+/// Distance from one log square to the next, in widths of a square.
 const CELL_STEP: f64 = 1.12;
 
 /// What the SVG shows of a node. The timer moves and is drawn on the canvas.
@@ -26,9 +27,10 @@ pub(crate) struct NodePicture {
     disk: Disk,
     /// The last log entries; `None` where this node has none.
     log: Vec<Option<LogCell>>,
-    /// Whether the log starts before these.
+    /// Whether the log has entries before those in `log`.
     has_earlier: bool,
-    label: String,
+    last_index: u64,
+    commit: u64,
 }
 
 impl NodePicture {
@@ -48,7 +50,8 @@ impl NodePicture {
             disk: node.disk,
             log,
             has_earlier: first > 1,
-            label: label(node),
+            last_index: node.last_index,
+            commit: node.commit,
         }
     }
 
@@ -58,24 +61,24 @@ impl NodePicture {
 }
 
 /// The accessible name, with everything that the picture shows.
-fn label(node: &NodeView) -> String {
-    let mut text = format!(
-        "n{}: {}, term {}, log to {}, committed to {}",
-        node.id,
-        words::standing(node.condition, node.seat, node.role),
-        node.term,
-        node.last_index,
-        node.commit
-    );
-    if let Some(votes) = &node.votes {
-        text.push_str(&format!(", {} of {} votes needed", votes.granted.len(), votes.needed));
+fn label(node: &NodePicture) -> String {
+    let mut sentences = vec![t!(
+        "picture-node",
+        node = words::node(node.id),
+        standing = words::standing(node.condition, node.seat, node.role),
+        term = node.term,
+        last = node.last_index,
+        commit = node.commit,
+    )];
+    if let Some(VotesView { granted, needed, .. }) = &node.votes {
+        sentences.push(t!("picture-node-votes", count = granted.len(), needed));
     }
-    text.push_str(match node.disk {
-        Disk::Quick => "",
-        Disk::Slow => ", slow disk",
-        Disk::Saving => ", waits for its disk",
-    });
-    text
+    match node.disk {
+        Disk::Quick => {}
+        Disk::Slow => sentences.push(t!("picture-node-disk-slow")),
+        Disk::Saving => sentences.push(t!("picture-node-disk-saving")),
+    }
+    sentences.join(" ")
 }
 
 #[derive(Properties, PartialEq)]
@@ -100,7 +103,7 @@ pub(crate) fn Node(props: &NodeProps) -> Html {
     // Nodes without a vote are smaller.
     let disc = if node.seat == Seat::Learner { r * 0.8 } else { r };
     let is_running = node.condition == Condition::Running;
-    let (target, label) = (Target::Node(node.id), node.label.clone());
+    let (target, label) = (Target::Node(node.id), label(node));
     let focus_ring = html! { <circle class="node-focus" r={px(r * 1.42)} /> };
     html! {
         <g
@@ -178,11 +181,10 @@ fn pause_sign(r: f64) -> String {
 
 /// The count of votes, above the node.
 fn tally(votes: &VotesView, role: Role, r: f64) -> Html {
-    let text = match (role, votes.granted.len()) {
-        (Role::Candidate, 1) => format!("1 vote, needs {}", votes.needed),
-        (Role::Candidate, count) => format!("{count} votes, needs {}", votes.needed),
-        // Before it starts an election, a node asks whether it could win.
-        _ => "asks first".to_owned(),
+    let text = if role == Role::Candidate {
+        t!("picture-tally", count = votes.granted.len(), needed = votes.needed)
+    } else {
+        t!("picture-tally-pre-vote")
     };
     html! {
         <text class="tally" y={px(-r * 1.42)} font-size={px((r * 0.26).clamp(11.0, 20.0))}>
@@ -191,7 +193,7 @@ fn tally(votes: &VotesView, role: Role, r: f64) -> Html {
     }
 }
 
-/// The area of the term's tag, seen from the centre of the node.
+/// The area of the term's tag, relative to the centre of the node.
 pub(crate) fn term_area(term: u64, r: f64) -> Rect {
     let size = term_size(r);
     let half_width = size * (0.55 + 0.31 * term_text(term).len() as f64);
@@ -248,7 +250,7 @@ fn disk_sign(disk: Disk, r: f64) -> Html {
     }
 }
 
-/// The area of a log with so many squares, seen from the centre of the node.
+/// The area of a log with `cells` squares, relative to the centre of the node.
 pub(crate) fn log_area(cells: usize, r: f64) -> Rect {
     let side = cell_side(r);
     let width = side * CELL_STEP * cells as f64;
@@ -353,6 +355,9 @@ mod tests {
 
     #[test]
     fn the_label_describes_the_disc() {
-        assert_eq!(label(&node(&[])), "n2: follower, term 3, log to 2, committed to 1");
+        assert_eq!(
+            label(&NodePicture::new(&node(&[]), 9)),
+            "n2: follower, term 3. Its log ends at index 2. Its commit index is 1."
+        );
     }
 }

@@ -1,5 +1,6 @@
 //! The parts of a node's picture, explained to readers who point at them.
 
+use catalogue::t;
 use lab_core::explain::view::{Condition, NodeView, Role, StageView};
 
 use crate::geometry::{Layout, Point};
@@ -37,25 +38,14 @@ pub fn part_at(layout: &Layout, view: &StageView, at: Point) -> Option<(u8, Part
     })
 }
 
-/// What a part means for this node.
-pub fn explain(node: &NodeView, part: Part) -> String {
-    let name = words::node(node.id);
+/// The explanation of one part of this node.
+pub fn explain(view: &NodeView, part: Part) -> String {
+    let node = words::node(view.id);
     match part {
-        Part::Ring if node.role == Role::Leader => {
-            format!("{name} leads, so it has no election timer. It sends heartbeats instead.")
-        }
-        Part::Ring => format!(
-            "{name}’s election timer. Each heartbeat from the leader resets it. If it runs out, \
-             {name} asks for votes."
-        ),
-        Part::Term => format!(
-            "{name} is in term {}. Each election starts a new term, with its own colour.",
-            node.term
-        ),
-        Part::Log => format!(
-            "The end of {name}’s log, one square per entry, with the term it was written in. \
-             Filled: committed, and safe. Dashed: not yet safe. Empty: missing here."
-        ),
+        Part::Ring if view.role == Role::Leader => t!("picture-part-ring-of-leader", node),
+        Part::Ring => t!("picture-part-ring", node),
+        Part::Term => t!("picture-part-term", node, term = view.term),
+        Part::Log => t!("picture-part-log", node),
     }
 }
 

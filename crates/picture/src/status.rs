@@ -1,5 +1,6 @@
 //! The state of the cluster in words, above the stage.
 
+use catalogue::t;
 use lab_core::explain::view::{Level, StageView};
 use yew::prelude::*;
 
@@ -23,23 +24,24 @@ pub fn diagnosis(stage: &StageView, announcement: &str) -> Html {
             { icon(sign) }
             <p aria-hidden="true">{ diagnosis.to_string() }</p>
             <p class="hidden-text" role="status">{ announcement }</p>
-            <span
-                class="quorum"
-                title="The quorum depends on all configured voters, reachable or not"
-            >
-                { format!("quorum {} of {}", quorum.quorum, quorum.voters) }
+            <span class="quorum" title={t!("picture-quorum-explained")}>
+                { t!("picture-quorum", quorum = quorum.quorum, voters = quorum.voters) }
             </span>
         </div>
     }
 }
 
-/// Stands in the place of the diagnosis while a saved session is being replayed.
+/// Progress that replaces the diagnosis while a saved session is being replayed.
 pub fn coming_back(percent: u64) -> Html {
     html! {
         <div class="diagnosis">
             { icon(icon::DOT) }
-            <p role="progressbar" aria-label="Coming back" aria-valuenow={percent.to_string()}>
-                { format!("Coming back: {percent} %") }
+            <p
+                role="progressbar"
+                aria-label={t!("picture-restoring")}
+                aria-valuenow={percent.to_string()}
+            >
+                { t!("picture-restoring-progress", percent) }
             </p>
         </div>
     }

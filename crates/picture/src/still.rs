@@ -6,12 +6,11 @@ use std::f64::consts::TAU;
 use lab_core::explain::view::{FlightKind, FlightView, StageView};
 use yew::prelude::*;
 
-use crate::flight;
-use crate::flight::message_unit;
+use crate::flight::{self, message_unit};
 use crate::geometry::{Layout, Point, Size, share};
 use crate::words::{self, px};
 
-/// What the canvas shows at this moment.
+/// The timers and messages at the view's current time.
 pub(crate) fn still(view: &StageView, size: Size) -> Html {
     let layout = Layout::of(view, size);
     let now = view.now_micros as f64;
@@ -64,7 +63,7 @@ fn message(message: &FlightView, at: Point, unit: f64) -> Html {
     };
     let shape = match message.kind {
         FlightKind::Heartbeat => disc(at, unit * 0.85, "full"),
-        FlightKind::Append | FlightKind::Snapshot => block(at, unit, &message.label),
+        FlightKind::Append | FlightKind::Snapshot => block(at, unit, &message.caption()),
         FlightKind::Reply | FlightKind::Other => disc(at, unit * 0.8, "open"),
         FlightKind::VoteRequest => html! { <path class="still-open" d={diamond(1.4)} /> },
         FlightKind::Vote | FlightKind::VoteRefused => {
@@ -90,7 +89,12 @@ fn block(at: Point, unit: f64, label: &str) -> Html {
                 height={px(height)}
                 rx={px(unit * 0.6)}
             />
-            <text class="still-label" x={px(at.x)} y={px(at.y + unit * 0.7)} font-size={px(unit * 1.75)}>
+            <text
+                class="still-label"
+                x={px(at.x)}
+                y={px(at.y + unit * 0.7)}
+                font-size={px(unit * 1.75)}
+            >
                 { label }
             </text>
         </>

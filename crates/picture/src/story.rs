@@ -1,6 +1,7 @@
 //! The story on the home page: what just happened in one sentence, and one button that makes the
 //! next thing happen.
 
+use catalogue::{Message, msg, t};
 use lab_core::explain::view::{Condition, NodeView, Role, StageView};
 use lab_core::session::Opening;
 use yew::prelude::*;
@@ -8,6 +9,8 @@ use yew::prelude::*;
 use crate::words;
 
 /// The cluster of the story. It starts just before the first election.
+///
+/// CheckQuorum is off, or the old leader would step down before the reader sees two leaders.
 pub fn opening() -> Opening {
     let setup = "set latency 15ms\nset check-quorum off\nadvance 600ms".to_owned();
     Opening { nodes: 5, seed: 1, setup, ..Opening::default() }
@@ -27,28 +30,24 @@ pub enum StoryAction {
 /// One moment of the story.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Beat {
-    text: String,
-    /// Small print.
-    note: Option<&'static str>,
+    text: Message,
+    /// Small print below the button.
+    note: Option<Message>,
     next: Next,
 }
 
-/// What the button does.
+/// The next step of the story.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Next {
-    /// Nothing: the cluster is about to act. The text says what to watch.
-    Watch(String),
-    /// It runs a line.
-    Run { label: String, line: String },
+    /// The cluster is about to act, and a hint says what to watch.
+    Watch(Message),
+    /// The button runs a line.
+    Run { label: Message, line: String },
     /// The story is over.
     End,
 }
 
-/// CheckQuorum is off in the story. Otherwise the old leader would step down before it is noticed.
-const TWO_LEADERS: &str = "Real etcd makes the old leader step down after a second or two \
-    (CheckQuorum). Here that is off, so that you can see both.";
-
-/// The moment that the cluster is in. `last_line` is the last line that the reader ran.
+/// The beat for the cluster's current state. `last_line` is the last line that the reader ran.
 pub fn beat(stage: &StageView, last_line: Option<&str>) -> Beat {
     let mut leaders: Vec<&NodeView> = stage.nodes.iter().filter(|node| leads(node)).collect();
     leaders.sort_by_key(|node| node.term);
@@ -60,66 +59,54 @@ pub fn beat(stage: &StageView, last_line: Option<&str>) -> Beat {
     let votes = |node: &NodeView| node.votes.as_ref().map_or(0, |votes| votes.granted.len());
     let asks = candidates.max_by_key(|node| (node.term, votes(node)));
     let is_cut = !stage.groups.is_empty();
-    let name = |id| words::node(id);
+    let name = words::node;
+    let heal = |text| run(text, msg!("home-story-heal"), "heal".to_owned());
     match (leaders.as_slice(), stage.leader) {
         ([.., _, new], Some(_)) if is_cut => Beat {
-            note: Some(TWO_LEADERS),
-            ..run(
-                format!("Two leaders. Only {} can still save data.", name(new.id)),
-                "Heal the network",
-                "heal".to_owned(),
-            )
+            note: Some(msg!("home-story-check-quorum")),
+            ..heal(msg!("home-story-two-leaders", node = name(new.id)))
         },
-        ([old, _, ..], _) => watch(format!(
-            "The network works again. {} is about to hear of the newer leader.",
-            name(old.id)
-        )),
+        ([old, _, ..], _) => watch(msg!("home-story-healing", node = name(old.id))),
         (_, None) if let Some(node) = asks => Beat {
-            next: Next::Watch(format!("{} votes win", stage.quorum.quorum)),
-            ..watch(format!("{} asks the others for their votes.", name(node.id)))
+            text: msg!("home-story-election", node = name(node.id)),
+            note: None,
+            next: Next::Watch(msg!("home-story-watch-votes", count = stage.quorum.quorum)),
         },
-        ([old], None) if is_cut => watch(format!(
-            "The network is cut. {} still leads, but most nodes can’t hear it.",
-            name(old.id)
-        )),
+        ([old], None) if is_cut => watch(msg!("home-story-leader-cut-off", node = name(old.id))),
         (_, None) => watch(match down {
-            Some(node) => format!("{} is silent. Whose timer runs out first?", name(node.id)),
-            None => "No leader yet. Whose timer runs out first?".to_owned(),
+            Some(node) => msg!("home-story-crashed", node = name(node.id)),
+            None => msg!("home-story-no-leader"),
         }),
-        (_, Some(_)) if is_cut => run(
-            "The network is cut, and most nodes still hear the leader.".to_owned(),
-            "Heal the network",
-            "heal".to_owned(),
-        ),
-        (_, Some(leader)) => with_leader(stage, name(leader), down, last_line),
+        (_, Some(_)) if is_cut => heal(msg!("home-story-minority-cut-off")),
+        (_, Some(leader)) => with_leader(stage, &name(leader), down, last_line),
     }
 }
 
 /// A beat with a leader that every running node can hear.
 fn with_leader(
     stage: &StageView,
-    leader: String,
+    leader: &str,
     down: Option<&NodeView>,
     last_line: Option<&str>,
 ) -> Beat {
-    let verb = last_line.and_then(|line| line.split(' ').next());
-    match (down.map(|node| words::node(node.id)), verb) {
+    let command = last_line.and_then(|line| line.split(' ').next());
+    match (down.map(|node| words::node(node.id)), command) {
         (Some(down), _) => run(
-            format!("{leader} leads now. Nothing was lost."),
-            &format!("Bring {down} back"),
+            msg!("home-story-new-leader", node = leader),
+            msg!("home-story-restart", node = down),
             format!("restart {down}"),
         ),
-        (None, Some("heal")) => Beat {
-            text: "One leader again. The old one gave up at once.".to_owned(),
-            note: None,
-            next: Next::End,
-        },
-        (None, Some("restart" | "start")) => {
-            run(format!("All nodes follow {leader} again."), "Cut the network", partition(stage))
+        (None, Some("heal")) => {
+            Beat { text: msg!("home-story-healed"), note: None, next: Next::End }
         }
+        (None, Some("restart" | "start")) => run(
+            msg!("home-story-restarted", node = leader),
+            msg!("home-story-cut"),
+            partition(stage),
+        ),
         (None, _) => run(
-            format!("{leader} leads. Its heartbeats keep the others quiet."),
-            &format!("Crash {leader}"),
+            msg!("home-story-leader", node = leader),
+            msg!("home-story-crash", node = leader),
             format!("crash {leader}"),
         ),
     }
@@ -133,15 +120,15 @@ fn leads(node: &NodeView) -> bool {
     node.role == Role::Leader && runs(node)
 }
 
-fn watch(text: String) -> Beat {
-    Beat { text, note: None, next: Next::Watch("Watch the rings".to_owned()) }
+fn watch(text: Message) -> Beat {
+    Beat { text, note: None, next: Next::Watch(msg!("home-story-watch-rings")) }
 }
 
-fn run(text: String, label: &str, line: String) -> Beat {
-    Beat { text, note: None, next: Next::Run { label: label.to_owned(), line } }
+fn run(text: Message, label: Message, line: String) -> Beat {
+    Beat { text, note: None, next: Next::Run { label, line } }
 }
 
-/// Cuts off the leader, with the next node in the ring.
+/// The line that cuts off the leader and its neighbour from the other nodes.
 fn partition(stage: &StageView) -> String {
     let ids: Vec<u8> = stage.nodes.iter().map(|node| node.id).collect();
     let leader = ids.iter().position(|id| Some(*id) == stage.leader).unwrap_or(0);
@@ -154,8 +141,10 @@ fn partition(stage: &StageView) -> String {
     format!("partition {} | {}", side(true), side(false))
 }
 
+/// Properties of [`Story`].
 #[derive(Properties, PartialEq)]
 pub struct StoryProps {
+    /// The current moment of the story.
     pub beat: Beat,
     /// Whether time runs. It starts paused for readers who prefer reduced motion.
     pub playing: bool,
@@ -167,12 +156,13 @@ pub struct StoryProps {
     pub on_action: Callback<StoryAction>,
 }
 
+/// The story's current sentence and its button.
 #[component]
 pub fn Story(props: &StoryProps) -> Html {
     let StoryProps { beat, playing, lessons, on_action } = props;
     html! {
         <div class="story">
-            <p class="story-text" role="status">{ &beat.text }</p>
+            <p class="story-text" role="status">{ beat.text.to_string() }</p>
             <div class="story-acts">
                 { match &beat.next {
                     Next::Watch(_) if !playing => html! {
@@ -182,10 +172,12 @@ pub fn Story(props: &StoryProps) -> Html {
                             data-kind="first"
                             onclick={on_action.reform(|_| StoryAction::Play)}
                         >
-                            { "Start" }
+                            { t!("home-story-start") }
                         </button>
                     },
-                    Next::Watch(what) => html! { <span class="story-watch">{ what }</span> },
+                    Next::Watch(what) => html! {
+                        <span class="story-watch">{ what.to_string() }</span>
+                    },
                     Next::Run { label, line } => {
                         let line = line.clone();
                         html! {
@@ -195,25 +187,25 @@ pub fn Story(props: &StoryProps) -> Html {
                                 data-kind="first"
                                 onclick={on_action.reform(move |_| StoryAction::Run(line.clone()))}
                             >
-                                { label }
+                                { label.to_string() }
                             </button>
                         }
                     }
                     Next::End => end(lessons.clone(), on_action),
                 } }
             </div>
-            <p class="story-note">{ beat.note }</p>
+            <p class="story-note">{ beat.note.as_ref().map(Message::to_string) }</p>
         </div>
     }
 }
 
-/// The way to the lessons, and back to the beginning.
+/// A link to the lessons, and a button that restarts the story.
 fn end((address, text): (String, String), on_action: &Callback<StoryAction>) -> Html {
     html! {
         <>
             <a class="button" data-kind="first" href={address}>{ text }</a>
             <button type="button" class="button" onclick={on_action.reform(|_| StoryAction::Reset)}>
-                { "Play it again" }
+                { t!("home-story-again") }
             </button>
         </>
     }
@@ -246,7 +238,7 @@ mod tests {
                 Next::End => break,
             }
         }
-        let texts: Vec<&str> = told.iter().map(|beat| beat.text.as_str()).collect();
+        let texts: Vec<String> = told.iter().map(|beat| beat.text.to_string()).collect();
         assert_eq!(presses, 4, "{texts:#?}");
         assert_eq!(told.last().map(|beat| &beat.next), Some(&Next::End), "{texts:#?}");
         for part in ["No leader yet", "asks the others", "is silent", "Two leaders", "One leader"] {

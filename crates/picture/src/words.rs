@@ -7,7 +7,7 @@ use lab_core::explain::view::{Condition, Knows, Level, Role, Seat};
 use yew::AttrValue;
 use yew::html::IntoPropValue;
 
-/// Colour of a term in style sheets. There are six in turn; term 0 has none.
+/// Colour of a term in style sheets. Six colours repeat, and term 0 has none.
 pub fn hue(term: u64) -> String {
     if term == 0 { "none".to_owned() } else { (term % 6).to_string() }
 }
@@ -18,7 +18,7 @@ pub fn node(id: u8) -> String {
 }
 
 /// Name of a role in style sheets.
-pub fn role_class(role: Role) -> &'static str {
+pub(crate) fn role_class(role: Role) -> &'static str {
     match role {
         Role::Follower => "follower",
         Role::PreCandidate => "pre-vote",
@@ -80,7 +80,7 @@ pub fn knows(knows: Knows) -> String {
     }
 }
 
-/// Explanation of that word, where it needs one.
+/// Explanation of a request's state, if it needs one.
 pub fn knows_explanation(knows: Knows) -> Option<String> {
     (knows == Knows::Unknown).then(|| t!("request-state-unknown-explained"))
 }

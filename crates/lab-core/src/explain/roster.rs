@@ -1,5 +1,7 @@
 //! Members of the cluster, and what a group of them could do on its own; for the partition tool.
 
+use catalogue::{Message, msg};
+
 use crate::explain::view::{Condition, Seat, StageView};
 
 /// The members: which of them vote, run, and lead.
@@ -26,13 +28,13 @@ pub struct Outlook {
 /// A partition to start from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Preset {
-    /// What it is called.
-    pub name: &'static str,
-    /// Description, if it is not a matter of groups.
-    pub says: &'static str,
+    /// The label of the preset's button.
+    pub name: Message,
+    /// The description of a preset that has no groups.
+    pub description: Option<Message>,
     /// The groups, if there are any.
     pub groups: Vec<Vec<u8>>,
-    /// The lines that create it.
+    /// The command lines that create the partition.
     pub lines: String,
 }
 
@@ -67,29 +69,27 @@ impl Roster {
             ids.chunks(ids.len().div_ceil(2).max(1)).map(Vec::from).collect();
         // The smaller half comes first, because the leader of a new cluster often has a low number.
         let mut presets = vec![
-            grouped("Halves", halves.into_iter().rev().collect()),
-            grouped("Each alone", ids.iter().map(|id| vec![*id]).collect()),
+            grouped(msg!("tools-preset-halves"), halves.into_iter().rev().collect()),
+            grouped(msg!("tools-preset-each-alone"), ids.iter().map(|id| vec![*id]).collect()),
         ];
         if let Some(leader) = self.leader {
             let others: Vec<u8> = ids.iter().copied().filter(|id| *id != leader).collect();
-            let one_way = |name, says, line: &dyn Fn(u8) -> String| Preset {
+            let one_way = |name, description, line: &dyn Fn(u8) -> String| Preset {
                 name,
-                says,
+                description: Some(description),
                 groups: Vec::new(),
                 lines: others.iter().map(|id| line(*id)).collect::<Vec<_>>().join("\n"),
             };
             presets.extend([
-                grouped("Leader alone", vec![vec![leader], others.clone()]),
+                grouped(msg!("tools-preset-leader-alone"), vec![vec![leader], others.clone()]),
                 one_way(
-                    "Leader unheard",
-                    "The other nodes can’t hear the leader, but it can hear \
-                    them.",
+                    msg!("tools-preset-leader-unheard"),
+                    msg!("tools-preset-leader-unheard-explained"),
                     &|id| format!("cut n{leader} -> n{id}"),
                 ),
                 one_way(
-                    "Leader deaf",
-                    "The leader can’t hear the other nodes, but they can hear \
-                    it.",
+                    msg!("tools-preset-leader-deaf"),
+                    msg!("tools-preset-leader-deaf-explained"),
                     &|id| format!("cut n{id} -> n{leader}"),
                 ),
             ]);
@@ -110,9 +110,9 @@ pub fn partition_line(groups: &[Vec<u8>]) -> String {
     if named.len() < 2 { String::new() } else { format!("partition {}", named.join(" | ")) }
 }
 
-fn grouped(name: &'static str, groups: Vec<Vec<u8>>) -> Preset {
+fn grouped(name: Message, groups: Vec<Vec<u8>>) -> Preset {
     let lines = partition_line(&groups);
-    Preset { name, says: "", groups, lines }
+    Preset { name, description: None, groups, lines }
 }
 
 /// The member in the middle hears both sides, which do not hear each other.
@@ -122,8 +122,8 @@ fn bridge(ids: &[u8]) -> Option<Preset> {
     let pairs = before.iter().flat_map(|one| after.iter().map(move |other| (one, other)));
     let cuts: Vec<String> = pairs.map(|(one, other)| format!("cut n{one} n{other}")).collect();
     Some(Preset {
-        name: "One in between",
-        says: "Two sides can’t hear each other, but one node hears both.",
+        name: msg!("tools-preset-bridge"),
+        description: Some(msg!("tools-preset-bridge-explained")),
         groups: Vec::new(),
         lines: cuts.join("\n"),
     })
@@ -164,7 +164,10 @@ mod tests {
         let led = "until leader\ntransfer n2\nuntil leader is n2";
         let find = |nodes: u8, name: &str| {
             let presets = roster(nodes, led).presets();
-            presets.into_iter().find(|preset| preset.name == name).map(|preset| preset.lines)
+            presets
+                .into_iter()
+                .find(|preset| preset.name.to_string() == name)
+                .map(|preset| preset.lines)
         };
         assert_eq!(find(5, "Halves").as_deref(), Some("partition n4 n5 | n1 n2 n3"));
         assert_eq!(find(5, "Leader alone").as_deref(), Some("partition n2 | n1 n3 n4 n5"));

@@ -1,0 +1,92 @@
+### The picture of the cluster: nodes, links, messages and the legend.
+
+picture-loading = Loading the simulator…
+# Stands beside the line between two groups of nodes. About nine letters fit.
+picture-partition = partition
+
+## The line above the picture.
+
+picture-quorum = quorum { $quorum } of { $voters }
+picture-quorum-explained = The quorum counts all configured voters, even those that can’t be reached.
+picture-restoring = Restoring the session
+picture-restoring-progress = Restoring the session: { $percent } %
+
+## Nodes, for screen readers. The last three sentences follow the first where they apply.
+
+picture-nodes = Nodes. Arrow keys move between them, and Enter opens a menu.
+# $standing is a role or a condition, such as “leader” or “down”.
+picture-node = { $node }: { $standing }, term { $term }. Its log ends at index { $last }. Its commit index is { $commit }.
+picture-node-votes =
+    { $needed ->
+        [one] It needs { $needed } vote and has { $count }.
+       *[other] It needs { $needed } votes and has { $count }.
+    }
+picture-node-disk-slow = Its disk is slow.
+picture-node-disk-saving = It is waiting for its disk.
+
+## A few words above a node during an election.
+
+picture-tally =
+    { $count ->
+        [one] { $count } vote, needs { $needed }
+       *[other] { $count } votes, needs { $needed }
+    }
+# With PreVote, a node asks whether it could win before it starts an election.
+picture-tally-pre-vote = asks first
+
+## Explanations for a reader who points at a part of a node.
+
+picture-part-ring = This is { $node }’s election timer. Each heartbeat from the leader resets it. If it runs out, { $node } asks for votes.
+picture-part-ring-of-leader = { $node } is the leader, so it has no election timer. It sends heartbeats instead.
+picture-part-term = { $node } is in term { $term }. Each election starts a new term, with its own colour.
+picture-part-log = This is the end of { $node }’s log. Each square is an entry and shows its term. Filled entries are committed and safe. Dashed ones aren’t safe yet. An empty square is an entry that { $node } doesn’t have.
+
+## Links, for screen readers. The last three sentences follow a direction where they apply, here and in a link’s menu.
+
+picture-links = Links between the nodes
+picture-link = Link { $first } – { $second }.
+picture-link-latency = { $from } to { $to }: { $latency }.
+picture-link-cut = { $from } to { $to }: cut.
+picture-link-clogged = It is clogged.
+picture-link-loss = It loses { $share } of messages.
+picture-link-duplicates = It delivers { $share } of messages twice.
+
+## Short notes on a link, and in the corner for all links without a note. $share is a percentage.
+
+picture-note-clogged = clogged
+picture-note-duplicates = { $share } twice
+picture-usual-link = links: { $latency }
+picture-usual-link-with-loss = links: { $latency }, { $share } lost
+
+## Messages in flight, for keyboards and screen readers.
+
+picture-flights =
+    { $count ->
+        [0] No messages in flight
+        [one] { $count } message in flight
+       *[other] { $count } messages in flight. Arrow keys move between them.
+    }
+# “m17: Heartbeat, n1 → n2”
+picture-flight = m{ $id }: { $name }, { $from } → { $to }
+picture-flight-selected = { $flight }. { $content }
+
+## The legend: shapes of messages.
+
+legend-title = How to read this
+legend-heartbeat = heartbeat
+legend-entries = entries
+legend-reply = reply
+legend-vote-request = vote request
+legend-vote = vote
+legend-vote-refused = refused
+legend-snapshot = snapshot
+legend-lost = lost
+
+## The legend: parts of a node. About 35 letters fit. Text between backticks is bold.
+
+legend-term = `t2` and colour: the term
+legend-ring = `Ring`: countdown to an election
+legend-disc = `Filled disc`: the leader
+legend-log = `Log`: filled is safe, dashed not yet
+# The same for screen readers, at any length.
+legend-node = A node. The tag t2 and the colour show its term. The ring counts down to an election. A filled disc is the leader. The squares are the node’s log. Filled entries are safe, and dashed ones aren’t safe yet.
