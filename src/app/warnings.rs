@@ -1,5 +1,6 @@
 //! Warnings above the stage.
 
+use catalogue::{list, msg, t};
 use lab_core::explain::rules;
 use lab_core::explain::view::StageView;
 use picture::icon::{self, icon};
@@ -13,20 +14,20 @@ pub(crate) fn warnings(stage: &StageView, on_action: &Callback<Action>) -> Html 
         <>
             if let Some(violation) = &stage.violation {
                 <div class="banner" data-kind="violation" role="alert">
-                    <span>{ format!("Stopped: {violation}.") }</span>
+                    <span>{ t!("banner-stopped") }{ " " }{ violation.to_string() }</span>
                     <button
                         type="button"
                         class="link"
                         onclick={on_action.reform(|_| Action::Undo)}
                     >
-                        { "Undo" }
+                        { t!("banner-undo") }
                     </button>
                     <button
                         type="button"
                         class="link"
                         onclick={on_action.reform(|_| Action::Reset)}
                     >
-                        { "Reset" }
+                        { t!("banner-reset") }
                     </button>
                 </div>
             }
@@ -38,22 +39,25 @@ pub(crate) fn warnings(stage: &StageView, on_action: &Callback<Action>) -> Html 
 }
 
 fn modified_raft(rules_off: &[String], on_action: &Callback<Action>) -> Html {
-    let titles: Vec<&str> = rules_off.iter().map(|name| rules::title(name)).collect();
+    let titles = rules_off.iter().filter_map(|name| rules::title(name));
+    let rules = list(titles.map(|title| msg!("banner-rule-title", title)));
+    let count = rules_off.len();
     let lines: Vec<String> = rules_off.iter().map(|name| format!("enable {name}")).collect();
     let lines = lines.join("\n");
     html! {
         <div class="banner" data-kind="modified" role="status">
             { icon(icon::WARN) }
             <span>
-                <strong>{ "Modified Raft" }</strong>
-                { format!(", without: {}", titles.join("; ")) }
+                <strong>{ t!("banner-modified") }</strong>
+                { " " }
+                { t!("banner-rules-off", count, rules) }
             </span>
             <button
                 type="button"
                 class="link"
                 onclick={on_action.reform(move |_| Action::Run(lines.clone()))}
             >
-                { if rules_off.len() == 1 { "Switch it on again" } else { "Switch them on again" } }
+                { t!("banner-enable", count) }
             </button>
         </div>
     }

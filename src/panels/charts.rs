@@ -1,6 +1,7 @@
 //! The Charts panel. The charts are drawn by a program of their own (`src/widgets/`), which is
 //! loaded when this panel opens for the first time.
 
+use catalogue::t;
 use yew::prelude::*;
 
 use crate::platform::bridge;
@@ -18,11 +19,8 @@ pub(super) fn Charts() -> Html {
         <div ref={place} class="charts" data-widget="charts">
             <div class="widget-body">
                 <div role="status">
-                    <p class="empty charts-wait">{ "Loading the charts…" }</p>
-                    <p class="empty charts-missing">
-                        { "The charts aren’t available: the program that draws them didn’t load, \
-                            or it crashed. Everything else works. Reload the page to try again." }
-                    </p>
+                    <p class="empty charts-wait">{ t!("charts-panel-loading") }</p>
+                    <p class="empty charts-missing">{ t!("charts-panel-missing") }</p>
                 </div>
             </div>
         </div>

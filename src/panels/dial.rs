@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lab_core::explain::dials::{DialView, SettingsView};
+use catalogue::t;
+use lab_core::explain::dials::{DialError, DialView, SettingsView};
 use yew::prelude::*;
 
 use crate::app::action::Action;
@@ -15,8 +16,6 @@ pub(super) struct DialProps {
     pub(super) dial: DialView,
     /// The `id` of the error message.
     pub(super) error_id: String,
-    /// Whether its explanation is shown.
-    pub(super) explained: bool,
     pub(super) on_action: Callback<Action>,
 }
 
@@ -26,13 +25,13 @@ struct Draft {
     /// The step under the slider that is being dragged.
     step: Option<u32>,
     /// A text that was rejected, and the reason.
-    rejected: Option<(String, String)>,
+    rejected: Option<(String, DialError)>,
 }
 
 /// A dial. A value is set when the slider is released or the text is entered.
 #[component]
 pub(super) fn Dial(props: &DialProps) -> Html {
-    let DialProps { settings, dial, error_id, explained, on_action } = props;
+    let DialProps { settings, dial, error_id, on_action } = props;
     let draft = use_state(Draft::default);
     let step_of = |event: &Event| dom::value(event).parse::<u32>().ok();
     let drag = {
@@ -66,19 +65,20 @@ pub(super) fn Dial(props: &DialProps) -> Html {
         Draft { step: Some(step), .. } => {
             dial.steps.get(*step as usize).copied().unwrap_or_default().to_owned()
         }
-        Draft { .. } => dial.value.clone(),
+        Draft { .. } => dial.value_text(),
     };
     let error = draft.rejected.as_ref().map(|(_, reason)| reason);
+    let name = dial.id.name().to_string();
     html! {
         <div class="dial">
-            <span aria-hidden="true">{ &dial.name }</span>
+            <span aria-hidden="true">{ &name }</span>
             <input
                 type="range"
                 min="0"
                 max={dial.steps.len().saturating_sub(1).to_string()}
                 step="1"
                 value={draft.step.unwrap_or(dial.at).to_string()}
-                aria-label={dial.name.clone()}
+                aria-label={name.clone()}
                 aria-valuetext={value.clone()}
                 oninput={drag}
                 onchange={release}
@@ -88,16 +88,18 @@ pub(super) fn Dial(props: &DialProps) -> Html {
                 class="field"
                 autocomplete="off"
                 {value}
-                aria-label={format!("{}, exactly", dial.name)}
+                aria-label={t!("dial-exact", name)}
                 aria-invalid={error.is_some().to_string()}
                 aria-describedby={error.map(|_| error_id.clone())}
                 onchange={set.reform(|event: Event| dom::value(&event))}
             />
             if let Some(reason) = error {
-                <p class="dial-error" role="alert" id={error_id.clone()}>{ reason }</p>
+                <p class="dial-error" role="alert" id={error_id.clone()}>
+                    { reason.message().to_string() }
+                </p>
             }
-            if *explained {
-                <p class="why">{ dial.what }</p>
+            if let Some(explanation) = dial.id.explanation() {
+                <p class="why">{ explanation.to_string() }</p>
             }
         </div>
     }

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use catalogue::t;
 use lab_core::explain::roster::Roster;
-use lab_core::explain::view::{Condition, Seat, StageView, TerminalEntry};
+use lab_core::explain::view::{Condition, Level, Seat, StageView, TerminalEntry};
 use yew::prelude::*;
 
 use crate::app::action::Action;
@@ -63,12 +64,32 @@ impl KeyFormState {
     }
 }
 
+/// The `etcdctl` command behind a button of the form.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verb {
+    Put,
+    Get,
+    Delete,
+}
+
+impl Verb {
+    fn command(self) -> &'static str {
+        match self {
+            Verb::Put => "put",
+            Verb::Get => "get",
+            Verb::Delete => "del",
+        }
+    }
+}
+
 /// A request made with the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Request {
-    verb: &'static str,
-    /// The request in words: `put name hello · through n1`.
-    title: String,
+    verb: Verb,
+    /// The command with shortened arguments: `put name hello`.
+    command: String,
+    /// The node that was asked, if known.
+    node: Option<u8>,
     /// Its line in the terminal.
     line: String,
     /// The last entry of the terminal before it.
@@ -105,7 +126,7 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
         let form = form.clone();
         move |event: InputEvent| form.dispatch(KeyFormChange::Value(dom::value(&event)))
     };
-    let put = request(props, "put");
+    let put = request(props, Verb::Put);
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
         put.emit(());
@@ -114,30 +135,33 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
     html! {
         <form class="key-form" {onsubmit}>
             <label>
-                { "Through" }
+                { t!("key-form-through") }
                 <select class="field" onchange={choose_node}>{ node_options(stage, form) }</select>
             </label>
-            <label>{ "Key" }{ text_field(&form.key, Callback::from(set_key)) }</label>
-            <label>{ "Value" }{ text_field(&form.value, Callback::from(set_value)) }</label>
+            <label>{ t!("key-form-key") }{ text_field(&form.key, Callback::from(set_key)) }</label>
+            <label>
+                { t!("key-form-value") }
+                { text_field(&form.value, Callback::from(set_value)) }
+            </label>
             <div class="key-actions">
                 <button type="submit" class="button" data-kind="first" disabled={has_no_key}>
-                    { "Write" }
+                    { t!("key-form-write") }
                 </button>
                 <button
                     type="button"
                     class="button"
                     disabled={has_no_key}
-                    onclick={request(props, "get").reform(|_| ())}
+                    onclick={request(props, Verb::Get).reform(|_| ())}
                 >
-                    { "Read" }
+                    { t!("key-form-read") }
                 </button>
                 <button
                     type="button"
                     class="button"
                     disabled={has_no_key}
-                    onclick={request(props, "del").reform(|_| ())}
+                    onclick={request(props, Verb::Delete).reform(|_| ())}
                 >
-                    { "Delete" }
+                    { t!("key-form-delete") }
                 </button>
             </div>
         </form>
@@ -161,10 +185,15 @@ fn node_options(stage: &StageView, form: &KeyFormState) -> Html {
     let chosen = form.node_in(stage);
     let name = |id: u8, condition, seat, role| match condition {
         Condition::Running => words::node(id),
-        _ => format!("{} ({})", words::node(id), words::standing(condition, seat, role)),
+        _ => {
+            let condition = words::standing(condition, seat, role);
+            t!("key-form-node-unavailable", node = words::node(id), condition)
+        }
     };
-    let any = available_node(stage)
-        .map_or("any node".to_owned(), |id| format!("any node ({})", words::node(id)));
+    let any = match available_node(stage) {
+        Some(id) => t!("key-form-any-node-named", node = words::node(id)),
+        None => t!("key-form-any-node"),
+    };
     html! {
         <>
             <option value="" selected={chosen.is_none()}>{ any }</option>
@@ -190,7 +219,7 @@ fn available_node(stage: &StageView) -> Option<u8> {
 }
 
 /// Runs an `etcdctl` command with the fields of the form, and remembers it for its result.
-fn request(props: &KeyFormProps, verb: &'static str) -> Callback<()> {
+fn request(props: &KeyFormProps, verb: Verb) -> Callback<()> {
     let KeyFormProps { stage, form, last_entry, on_action, .. } = props;
     let chosen = form.node_in(stage);
     let node = chosen.or_else(|| available_node(stage));
@@ -200,17 +229,14 @@ fn request(props: &KeyFormProps, verb: &'static str) -> Callback<()> {
     let (form, after_entry, on_action) = (form.clone(), *last_entry, on_action.clone());
     Callback::from(move |()| {
         let KeyFormState { key, value, .. } = &*form;
-        let arguments: &[&str] = if verb == "put" { &[key, value] } else { &[key] };
-        let line = etcdctl(endpoint, verb, arguments);
-        let mut title = verb.to_owned();
+        let arguments: &[&str] = if verb == Verb::Put { &[key, value] } else { &[key] };
+        let line = etcdctl(endpoint, verb.command(), arguments);
+        let mut command = verb.command().to_owned();
         for argument in arguments {
-            title.push(' ');
-            title.push_str(&words::cut(&word(argument), 40));
+            command.push(' ');
+            command.push_str(&words::cut(&word(argument), 40));
         }
-        if let Some(node) = node {
-            title.push_str(&format!(" · through {}", words::node(node)));
-        }
-        let request = Request { verb, title, line: line.clone(), after_entry };
+        let request = Request { verb, command, node, line: line.clone(), after_entry };
         form.dispatch(KeyFormChange::Request(request));
         on_action.emit(Action::Run(line));
     })
@@ -227,43 +253,79 @@ pub(super) fn last_result(
             request.after_entry.is_none_or(|last| entry.id > last)
                 && entry.source.ends_with(&request.line)
         });
-        let (level, text) = match entry {
-            Some(entry) => outcome(request.verb, entry),
-            None if waiting.contains(&request.line) => {
-                ("neutral", "waiting for the previous command".to_owned())
-            }
+        let outcome = match entry {
+            Some(entry) => Outcome::of(request.verb, entry),
+            None if waiting.contains(&request.line) => Outcome::Queued,
             // The request was undone, or it belongs to an earlier cluster.
             None => return None,
         };
-        Some((level, format!("{} · {text}", request.title)))
+        let (command, result) = (&request.command, outcome.text());
+        let text = match request.node {
+            Some(id) => t!("key-form-result-through", command, node = words::node(id), result),
+            None => t!("key-form-result", command, result),
+        };
+        Some((words::level(outcome.level()), text))
     });
     let (level, text) = result.unzip();
     html! { <p class="key-answer" role="status" data-level={level}>{ text }</p> }
 }
 
-/// The outcome of a command: its level in style sheets, and a few words.
-fn outcome(verb: &str, entry: &TerminalEntry) -> (&'static str, String) {
-    let out = entry.stdout.trim_end_matches('\n');
-    match entry.exit {
-        None => ("neutral", "waiting…".to_owned()),
-        Some(0) => {
-            let text = match (verb, out.split_once('\n')) {
-                ("get", _) if out.is_empty() => "no such key".to_owned(),
-                ("get", Some((_, value))) => words::cut(value, 80),
-                ("get", None) => "\"\"".to_owned(),
-                ("del", _) if out == "0" => "no such key".to_owned(),
-                ("del", _) => "deleted".to_owned(),
-                _ => words::cut(out, 80),
-            };
-            ("good", text)
-        }
-        Some(_) => {
-            let last = entry.stderr.lines().rev().find(|line| !line.trim().is_empty());
-            let mut text = words::cut(last.unwrap_or("it failed"), 120);
-            if verb != "get" && text.contains("deadline exceeded") {
-                text.push_str(" (it may still have succeeded)");
+/// The state of a request, according to the exit status and output of `etcdctl`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Outcome<'a> {
+    /// An earlier command is still running.
+    Queued,
+    Running,
+    /// The value that was read, or `OK` for a write.
+    Output(&'a str),
+    NoSuchKey,
+    Deleted,
+    /// A failure, with the last line of standard error if there is one.
+    Failed(Option<&'a str>),
+    /// A change that timed out and may still take effect, with the error.
+    Unknown(&'a str),
+}
+
+impl Outcome<'_> {
+    fn of(verb: Verb, entry: &TerminalEntry) -> Outcome<'_> {
+        let out = entry.stdout.trim_end_matches('\n');
+        match (entry.exit, verb) {
+            (None, _) => Outcome::Running,
+            (Some(0), Verb::Put) => Outcome::Output(out),
+            (Some(0), Verb::Get) if out.is_empty() => Outcome::NoSuchKey,
+            (Some(0), Verb::Get) => {
+                Outcome::Output(out.split_once('\n').map_or("\"\"", |(_, value)| value))
             }
-            ("bad", text)
+            (Some(0), Verb::Delete) if out == "0" => Outcome::NoSuchKey,
+            (Some(0), Verb::Delete) => Outcome::Deleted,
+            // etcd's errors are never translated, and a timeout has no exit status of its own.
+            (Some(_), _) => match entry.stderr.lines().rfind(|line| !line.trim().is_empty()) {
+                Some(error) if verb != Verb::Get && error.contains("deadline exceeded") => {
+                    Outcome::Unknown(error)
+                }
+                error => Outcome::Failed(error),
+            },
+        }
+    }
+
+    fn level(self) -> Level {
+        match self {
+            Outcome::Queued | Outcome::Running => Level::Neutral,
+            Outcome::Output(_) | Outcome::NoSuchKey | Outcome::Deleted => Level::Good,
+            Outcome::Failed(_) | Outcome::Unknown(_) => Level::Bad,
+        }
+    }
+
+    fn text(self) -> String {
+        match self {
+            Outcome::Queued => t!("key-form-queued"),
+            Outcome::Running => t!("key-form-running"),
+            Outcome::Output(output) => words::cut(output, 80),
+            Outcome::NoSuchKey => t!("key-form-no-such-key"),
+            Outcome::Deleted => t!("key-form-deleted"),
+            Outcome::Failed(None) => t!("key-form-failed"),
+            Outcome::Failed(Some(error)) => words::cut(error, 120),
+            Outcome::Unknown(error) => t!("key-form-unknown", error = words::cut(error, 120)),
         }
     }
 }
@@ -279,15 +341,17 @@ mod tests {
 
     #[test]
     fn describes_the_outcome_of_a_command() {
-        let came = |verb, stdout, stderr, exit| outcome(verb, &entry(stdout, stderr, exit)).1;
-        assert_eq!(came("put", "", "", None), "waiting…");
-        assert_eq!(came("put", "OK\n", "", Some(0)), "OK");
-        assert_eq!(came("get", "name\njohn\n", "", Some(0)), "john");
-        assert_eq!(came("get", "name\n\n", "", Some(0)), "\"\"");
-        assert_eq!(came("get", "", "", Some(0)), "no such key");
-        assert_eq!(came("del", "1\n", "", Some(0)), "deleted");
+        let came =
+            |verb, stdout, stderr, exit| Outcome::of(verb, &entry(stdout, stderr, exit)).text();
+        assert_eq!(came(Verb::Put, "", "", None), "waiting…");
+        assert_eq!(came(Verb::Put, "OK\n", "", Some(0)), "OK");
+        assert_eq!(came(Verb::Get, "name\njohn\n", "", Some(0)), "john");
+        assert_eq!(came(Verb::Get, "name\n\n", "", Some(0)), "\"\"");
+        assert_eq!(came(Verb::Get, "", "", Some(0)), "no such key");
+        assert_eq!(came(Verb::Delete, "1\n", "", Some(0)), "deleted");
         let timeout = "{\"level\":\"warn\"}\nError: context deadline exceeded\n";
         let told = "Error: context deadline exceeded (it may still have succeeded)";
-        assert_eq!(came("put", "", timeout, Some(1)), told);
+        assert_eq!(came(Verb::Put, "", timeout, Some(1)), told);
+        assert_eq!(came(Verb::Get, "", timeout, Some(1)), "Error: context deadline exceeded");
     }
 }

@@ -17,8 +17,21 @@ pub(crate) struct Row {
 pub(crate) struct Cell {
     /// The key on this node, if it exists there.
     pub(crate) row: Option<KeyRow>,
-    /// The difference from what most nodes have, in one or two words.
-    pub(crate) differs: Option<&'static str>,
+    /// The difference from what most nodes have, if any.
+    pub(crate) differs: Option<Difference>,
+}
+
+/// How a key on one node differs from the same key on most nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Difference {
+    Missing,
+    OnlyHere,
+    Older,
+    Newer,
+    /// Another value at the same revision.
+    Diverged,
+    /// The node is down, so its store can't be compared.
+    Down,
 }
 
 /// The rows of the table, in the order of the keys. Nodes that are down are not compared.
@@ -47,23 +60,28 @@ fn compare(cells: &[Option<&KeyRow>], runs: &[bool]) -> Vec<Cell> {
     let running = || cells.iter().zip(runs).filter(|(_, runs)| **runs).map(|(cell, _)| *cell);
     let count = |of: &Option<&KeyRow>| running().filter(|cell| face(*cell) == face(*of)).count();
     let common = running().max_by_key(count).flatten();
-    let word = |cell: Option<&KeyRow>| match (cell, common) {
+    let difference = |cell: Option<&KeyRow>| match (cell, common) {
         _ if face(cell) == face(common) => None,
-        (None, _) => Some("missing"),
-        (Some(_), None) => Some("only here"),
-        (Some(row), Some(common)) if row.mod_revision < common.mod_revision => Some("older"),
-        (Some(row), Some(common)) if row.mod_revision > common.mod_revision => Some("newer"),
-        (Some(_), Some(_)) => Some("differs"),
+        (None, _) => Some(Difference::Missing),
+        (Some(_), None) => Some(Difference::OnlyHere),
+        (Some(row), Some(common)) if row.mod_revision < common.mod_revision => {
+            Some(Difference::Older)
+        }
+        (Some(row), Some(common)) if row.mod_revision > common.mod_revision => {
+            Some(Difference::Newer)
+        }
+        (Some(_), Some(_)) => Some(Difference::Diverged),
     };
     let cell = |(cell, runs): (&Option<&KeyRow>, &bool)| Cell {
         row: cell.cloned(),
-        differs: if *runs { word(*cell) } else { Some("down") },
+        differs: if *runs { difference(*cell) } else { Some(Difference::Down) },
     };
     cells.iter().zip(runs).map(cell).collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use super::Difference::{Diverged, Down, Missing, Newer, Older, OnlyHere};
     use super::*;
 
     fn row(value: &str, mod_revision: i64) -> KeyRow {
@@ -79,17 +97,17 @@ mod tests {
     #[test]
     fn marks_values_that_differ_from_most_nodes() {
         let (joe, joan, jane) = (row("joe", 2), row("joan", 3), row("jane", 3));
-        let words = |cells: &[Option<&KeyRow>]| -> Vec<Option<&str>> {
+        let marks = |cells: &[Option<&KeyRow>]| -> Vec<Option<Difference>> {
             let runs = vec![true; cells.len()];
             compare(cells, &runs).iter().map(|cell| cell.differs).collect()
         };
         let (joe, joan, jane) = (Some(&joe), Some(&joan), Some(&jane));
-        assert_eq!(words(&[joe, joan, joan, None]), [Some("older"), None, None, Some("missing")]);
-        assert_eq!(words(&[joe, joe, joan]), [None, None, Some("newer")]);
-        assert_eq!(words(&[joan, joan, jane]), [None, None, Some("differs")]);
-        assert_eq!(words(&[None, None, jane]), [None, None, Some("only here")]);
+        assert_eq!(marks(&[joe, joan, joan, None]), [Some(Older), None, None, Some(Missing)]);
+        assert_eq!(marks(&[joe, joe, joan]), [None, None, Some(Newer)]);
+        assert_eq!(marks(&[joan, joan, jane]), [None, None, Some(Diverged)]);
+        assert_eq!(marks(&[None, None, jane]), [None, None, Some(OnlyHere)]);
         let with_one_down = compare(&[joan, None, None], &[true, false, false]);
-        let words: Vec<_> = with_one_down.iter().map(|cell| cell.differs).collect();
-        assert_eq!(words, [None, Some("down"), Some("down")], "nodes that are down don't count");
+        let marks: Vec<_> = with_one_down.iter().map(|cell| cell.differs).collect();
+        assert_eq!(marks, [None, Some(Down), Some(Down)], "nodes that are down don't count");
     }
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use catalogue::{Arg, t};
 use lab_core::explain::documents::{document, folder_and_name};
 use lab_core::explain::view::{
     Condition, KeyRow, NodeView, Seat, StageView, StoreView, TerminalEntry,
@@ -12,7 +13,7 @@ use yew::prelude::*;
 use super::PanelOptions;
 use super::data::KeyLayout;
 use super::key_form::{KeyForm, KeyFormState, last_result};
-use super::key_table::{Cell, Row, rows};
+use super::key_table::{Cell, Difference, Row, rows};
 use super::table::{choices, table, text_cells};
 use crate::app::action::Action;
 use crate::platform::dom;
@@ -27,7 +28,7 @@ pub(super) struct KeysProps {
     pub(super) terminal: Rc<Vec<Arc<TerminalEntry>>>,
     pub(super) waiting: Rc<Vec<String>>,
     pub(super) form: UseReducerHandle<KeyFormState>,
-    /// Whether to show only what the nodes have: a lesson is worked on in the terminal.
+    /// Whether to hide the form, because the lesson uses the terminal.
     pub(super) simple: bool,
     pub(super) on_action: Callback<Action>,
 }
@@ -42,6 +43,11 @@ pub(super) fn Keys(props: &KeysProps) -> Html {
     });
     let choose_node = on_action
         .reform(move |key_node| Action::SetPanelOptions(PanelOptions { key_node, ..options }));
+    let layouts = [
+        (KeyLayout::EveryNode, t!("keys-layout-every-node")),
+        (KeyLayout::Table, t!("keys-layout-table")),
+        (KeyLayout::Documents, t!("keys-layout-documents")),
+    ];
     html! {
         <div class="keys">
             if !simple {
@@ -54,26 +60,18 @@ pub(super) fn Keys(props: &KeysProps) -> Html {
                 />
                 { last_result(form, terminal, waiting) }
             }
-            { choices("How keys are shown", &LAYOUTS, options.key_layout, &choose_layout) }
+            { choices(t!("keys-layout"), &layouts, options.key_layout, &choose_layout) }
             { match (options.key_layout, store) {
                 (KeyLayout::EveryNode, _) => html! { <EveryNode {stage} /> },
-                (_, None) => message(
-                    "This node is down. Its keys are on its disk: restart it to see them.",
-                ),
-                (_, Some(store)) if store.keys.is_empty() => message("No keys here."),
+                (_, None) => message(t!("keys-node-down")),
+                (_, Some(store)) if store.keys.is_empty() => message(t!("keys-none-here")),
                 (layout, Some(store)) => one_node(store, layout),
             } }
         </div>
     }
 }
 
-const LAYOUTS: [(KeyLayout, &str); 3] = [
-    (KeyLayout::EveryNode, "Every node"),
-    (KeyLayout::Table, "Table"),
-    (KeyLayout::Documents, "Documents"),
-];
-
-fn message(text: &'static str) -> Html {
+fn message(text: String) -> Html {
     html! { <p class="empty">{ text }</p> }
 }
 
@@ -100,9 +98,9 @@ fn EveryNode(props: &EveryNodeProps) -> Html {
     if rows.is_empty() {
         let is_down = |node: &&NodeView| is_down(node);
         return message(if !members.is_empty() && members.iter().all(is_down) {
-            "All nodes are down. Their keys are on their disks: restart a node to see them."
+            t!("keys-all-down")
         } else {
-            "No keys yet. Write one, and watch it reach one node after another."
+            t!("keys-none-yet")
         });
     }
     html! {
@@ -111,13 +109,13 @@ fn EveryNode(props: &EveryNodeProps) -> Html {
             class="scroll"
             tabindex="0"
             role="region"
-            aria-label="Keys on every node"
+            aria-label={t!("keys-every-node")}
         >
             <table class="grid compare">
-                <caption>{ "The first 100 keys on every node" }</caption>
+                <caption>{ t!("keys-every-node-caption") }</caption>
                 <thead>
                     <tr>
-                        <th scope="col">{ "key" }</th>
+                        <th scope="col">{ t!("keys-column-key") }</th>
                         for node in members {
                             <th
                                 scope="col"
@@ -125,10 +123,11 @@ fn EveryNode(props: &EveryNodeProps) -> Html {
                             >
                                 { words::node(node.id) }
                                 <small>
+                                    { " " }
                                     if is_down(node) {
-                                        { " down" }
+                                        { t!("condition-down") }
                                     } else {
-                                        { format!(" rev {}", node.revision) }
+                                        { t!("keys-node-revision", revision = node.revision) }
                                     }
                                 </small>
                             </th>
@@ -180,7 +179,7 @@ fn value_cell(cell: &Cell) -> Html {
         <td
             class={cell.row.is_none().then_some("missing")}
             title={cell.row.as_ref().map(|row| format!("{}\n{}", row.value, revisions(row)))}
-            data-differs={mark.filter(|mark| *mark != "down")}
+            data-differs={mark.is_some_and(|mark| mark != Difference::Down).then_some("")}
         >
             if let Some(row) = &cell.row {
                 <bdi>{ value_text(&row.value, 80) }</bdi>
@@ -188,9 +187,20 @@ fn value_cell(cell: &Cell) -> Html {
                 { "–" }
             }
             if let Some(mark) = mark {
-                <span class="differs">{ mark }</span>
+                <span class="differs">{ difference_text(mark) }</span>
             }
         </td>
+    }
+}
+
+fn difference_text(difference: Difference) -> String {
+    match difference {
+        Difference::Missing => t!("keys-mark-missing"),
+        Difference::OnlyHere => t!("keys-mark-only-here"),
+        Difference::Older => t!("keys-mark-older"),
+        Difference::Newer => t!("keys-mark-newer"),
+        Difference::Diverged => t!("keys-mark-diverged"),
+        Difference::Down => t!("condition-down"),
     }
 }
 
@@ -200,30 +210,28 @@ fn value_text(value: &str, max_chars: usize) -> String {
 }
 
 fn revisions(row: &KeyRow) -> String {
-    format!(
-        "created at revision {}, changed at {}, version {}",
-        row.create_revision, row.mod_revision, row.version
-    )
+    let (created, changed) = (row.create_revision, row.mod_revision);
+    t!("keys-revisions", created, changed, version = row.version)
 }
 
 /// The store of one node.
 fn one_node(store: &StoreView, layout: KeyLayout) -> Html {
-    let title = format!("{}’s store, revision {}", words::node(store.node), store.revision);
+    let title = t!("keys-store", node = words::node(store.node), revision = store.revision);
+    let (key, value) = (t!("keys-column-key"), t!("keys-column-value"));
+    let columns = [key.as_str(), &value, "create_revision", "mod_revision", "version"];
     html! {
         <div class="scroll" tabindex="0" role="region" aria-label={title.clone()}>
             if layout == KeyLayout::Documents {
                 { documents(&store.keys) }
             } else {
-                { table(title, &STORE_COLUMNS, store.keys.iter().map(store_row).collect()) }
+                { table(title, &columns, store.keys.iter().map(store_row).collect()) }
             }
             if store.more > 0 {
-                <p class="hint">{ format!("and {} more keys", words::count(store.more)) }</p>
+                <p class="hint">{ t!("keys-more", count = Arg::Count(store.more)) }</p>
             }
         </div>
     }
 }
-
-const STORE_COLUMNS: [&str; 5] = ["key", "value", "create_revision", "mod_revision", "version"];
 
 fn store_row(row: &KeyRow) -> Html {
     let numbers = [row.create_revision, row.mod_revision, row.version];
@@ -258,6 +266,7 @@ fn documents(keys: &[KeyRow]) -> Html {
         })
         .collect()
 }
+
 /// Whether a node has no store, because its process is gone.
 fn is_down(node: &NodeView) -> bool {
     matches!(node.condition, Condition::Crashed | Condition::Destroyed)

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use catalogue::{Arg, t};
 use lab_core::explain::view::{LogEntryView, LogRowView, LogsView, ProgressView};
 use yew::prelude::*;
 
@@ -72,11 +73,11 @@ pub(super) fn Logs(props: &LogsProps) -> Html {
             if logs.first > 1 || logs.last < logs.newest {
                 { pager(logs, options, &show_from) }
             }
-            <div class="scroll" tabindex="0" role="region" aria-label="Logs of all nodes">
+            <div class="scroll" tabindex="0" role="region" aria-label={t!("logs-region")}>
                 <table
                     class="log-grid"
                     role="grid"
-                    aria-label="Logs: nodes by index"
+                    aria-label={t!("logs-grid")}
                     {onkeydown}
                     onclick={choose.reform(|event: MouseEvent| event.into())}
                     onmouseover={choose.reform(|event: MouseEvent| event.into())}
@@ -85,7 +86,9 @@ pub(super) fn Logs(props: &LogsProps) -> Html {
                     // With keys, a cell and its focus move along with the window.
                     <thead>
                         <tr>
-                            <th scope="col"><span class="hidden-text">{ "node" }</span></th>
+                            <th scope="col">
+                                <span class="hidden-text">{ t!("logs-column-node") }</span>
+                            </th>
                             for index in logs.first..=logs.last {
                                 <th key={index} scope="col">{ index }</th>
                             }
@@ -104,11 +107,11 @@ pub(super) fn Logs(props: &LogsProps) -> Html {
                     </tbody>
                 </table>
             </div>
-            // What comes by itself is not announced.
+            // Screen readers announce only an entry that the reader chose.
             <p class="log-detail" role={chosen.map(|_| "status")}>
                 { chosen.or(newest).map(|place| description(logs, place)) }
             </p>
-            <p class="hint">{ HINT }{ " " }{ LEGEND }</p>
+            <p class="hint">{ t!("logs-hint") }{ " " }{ t!("logs-legend") }</p>
             if let Some(leader) = leader {
                 { progress(leader) }
             }
@@ -116,15 +119,9 @@ pub(super) fn Logs(props: &LogsProps) -> Html {
     }
 }
 
-const HINT: &str = "Point at an entry or tap it to read it. Arrow keys move between entries.";
-
-const LEGEND: &str = "Filled: committed, as far as the node knows. Dashed: not committed yet. Bar: \
-    the commit index. *: not on disk yet. ≠: another node has a different entry here. Hatched: \
-    replaced by a snapshot.";
-
 /// Buttons and a field that move the window.
 fn pager(logs: &LogsView, options: PanelOptions, show_from: &Callback<Option<u64>>) -> Html {
-    let button = |name: &'static str, start: Option<u64>, disabled: bool| {
+    let button = |name: String, start: Option<u64>, disabled: bool| {
         let onclick = show_from.reform(move |_| start);
         html! { <button type="button" class="button" {disabled} {onclick}>{ name }</button> }
     };
@@ -133,12 +130,12 @@ fn pager(logs: &LogsView, options: PanelOptions, show_from: &Callback<Option<u64
     let earlier = logs.first.saturating_sub(logs.columns).max(1);
     html! {
         <div class="log-pager">
-            { button("First", Some(1), at_start) }
-            { button("Earlier", Some(earlier), at_start) }
-            { button("Later", Some(logs.first + logs.columns), at_end) }
-            { button("Newest", None, at_end && options.log_start.is_none()) }
+            { button(t!("logs-first"), Some(1), at_start) }
+            { button(t!("logs-earlier"), Some(earlier), at_start) }
+            { button(t!("logs-later"), Some(logs.first + logs.columns), at_end) }
+            { button(t!("logs-newest"), None, at_end && options.log_start.is_none()) }
             <label>
-                { "From entry" }
+                { t!("logs-from") }
                 <input
                     class="field"
                     inputmode="numeric"
@@ -146,16 +143,48 @@ fn pager(logs: &LogsView, options: PanelOptions, show_from: &Callback<Option<u64
                     onchange={show_from.reform(|event: Event| dom::value(&event).parse().ok())}
                 />
             </label>
-            <span>{ format!("of {}", words::count(logs.newest)) }</span>
+            <span>{ t!("logs-total", count = Arg::Count(logs.newest)) }</span>
         </div>
     }
 }
 
-fn row_state(row: &LogRowView) -> &'static str {
+/// The note beside a node's name, with a space in front.
+fn row_state(row: &LogRowView) -> String {
     match row {
-        LogRowView { leads: true, .. } => " leads",
-        LogRowView { runs: true, .. } => "",
-        LogRowView { .. } => " down",
+        LogRowView { leads: true, .. } => format!(" {}", t!("logs-row-leads")),
+        LogRowView { runs: true, .. } => String::new(),
+        LogRowView { .. } => format!(" {}", t!("condition-down")),
+    }
+}
+
+/// State of one index in one log.
+#[derive(Clone, Copy)]
+enum CellState {
+    Committed,
+    Pending,
+    Compacted,
+    Missing,
+}
+
+impl CellState {
+    /// Name in style sheets.
+    fn class(self) -> &'static str {
+        match self {
+            CellState::Committed => "committed",
+            CellState::Pending => "pending",
+            CellState::Compacted => "compacted",
+            CellState::Missing => "missing",
+        }
+    }
+
+    /// Word for screen readers.
+    fn label(self) -> String {
+        match self {
+            CellState::Committed => t!("logs-cell-committed"),
+            CellState::Pending => t!("logs-cell-pending"),
+            CellState::Compacted => t!("logs-cell-compacted"),
+            CellState::Missing => t!("logs-cell-missing"),
+        }
     }
 }
 
@@ -163,9 +192,10 @@ fn cells(row: &LogRowView, first: u64, focusable: Option<Place>) -> Html {
     let cell = |(index, entry): (u64, &Option<LogEntryView>)| {
         let place = Place { node: row.node, index };
         let state = match entry {
-            Some(entry) => entry_state(entry),
-            None if index <= row.compacted => "compacted",
-            None => "missing",
+            Some(entry) if entry.committed => CellState::Committed,
+            Some(_) => CellState::Pending,
+            None if index <= row.compacted => CellState::Compacted,
+            None => CellState::Missing,
         };
         html! {
             <td
@@ -173,22 +203,18 @@ fn cells(row: &LogRowView, first: u64, focusable: Option<Place>) -> Html {
                 id={place.id()}
                 data-at={place.to_string()}
                 tabindex={if focusable == Some(place) { "0" } else { "-1" }}
-                data-state={state}
+                data-state={state.class()}
                 data-hue={words::hue(entry.as_ref().map_or(0, |entry| entry.term))}
                 data-commit={(row.commit == index).then_some("")}
             >
                 <span>
                     { entry.as_ref().map(entry_text) }
-                    <span class="hidden-text">{ format!(" {state}") }</span>
+                    <span class="hidden-text">{ format!(" {}", state.label()) }</span>
                 </span>
             </td>
         }
     };
     (first..).zip(&row.cells).map(cell).collect()
-}
-
-fn entry_state(entry: &LogEntryView) -> &'static str {
-    if entry.committed { "committed" } else { "pending" }
 }
 
 /// The term, with a sign for conflicts or for entries that are not on the disk.
@@ -203,29 +229,31 @@ fn entry_text(entry: &LogEntryView) -> String {
 
 /// Description of one place in one log.
 fn description(logs: &LogsView, place: Place) -> String {
-    let title = format!("{}, entry {}", words::node(place.node), words::count(place.index));
+    let (node, index) = (words::node(place.node), Arg::Count(place.index));
     let Some(row) = logs.rows.iter().find(|row| row.node == place.node) else {
         return String::new();
     };
     let column = place.index.checked_sub(logs.first);
     match column.and_then(|column| row.cells.get(column as usize)) {
         None => String::new(),
-        Some(None) if place.index <= row.compacted => format!(
-            "{title}: no longer in the log; the snapshot up to {} replaced it",
-            row.compacted
-        ),
-        Some(None) => format!("{title}: this node doesn’t have it"),
+        Some(None) if place.index <= row.compacted => {
+            t!("logs-detail-compacted", node, index, snapshot = Arg::Count(row.compacted))
+        }
+        Some(None) => t!("logs-detail-missing", node, index),
         Some(Some(entry)) => {
-            let text = &entry.text;
-            let state = entry_state(entry);
-            let applied = if entry.applied { ", applied" } else { "" };
-            let disk = if entry.durable { ", on disk" } else { ", not on disk yet" };
-            let conflict = if entry.conflicts {
-                "; another node has an entry from another term here"
-            } else {
-                ""
-            };
-            format!("{title} (term {}): {text} – {state}{applied}{disk}{conflict}", entry.term)
+            let mut sentences = vec![
+                t!("logs-detail-entry", node, index, term = entry.term, content = entry.text),
+                match (entry.applied, entry.committed) {
+                    (true, _) => t!("logs-detail-applied"),
+                    (false, true) => t!("logs-detail-committed"),
+                    (false, false) => t!("logs-detail-pending"),
+                },
+                if entry.durable { t!("logs-detail-durable") } else { t!("logs-detail-unsynced") },
+            ];
+            if entry.conflicts {
+                sentences.push(t!("logs-detail-conflict"));
+            }
+            sentences.join(" ")
         }
     }
 }
@@ -246,8 +274,13 @@ fn progress(leader: &LogRowView) -> Html {
             </tr>
         }
     };
-    let caption = format!("What {}, the leader, knows about the others", words::node(leader.node));
-    table(caption, &PROGRESS_COLUMNS, leader.progress.iter().map(row).collect())
+    let caption = t!("logs-progress", node = words::node(leader.node));
+    let columns = [
+        t!("inspect-progress-node"),
+        "matchIndex".to_owned(),
+        "nextIndex".to_owned(),
+        t!("inspect-progress-state"),
+        t!("inspect-progress-flight"),
+    ];
+    table(caption, &columns, leader.progress.iter().map(row).collect())
 }
-
-const PROGRESS_COLUMNS: [&str; 5] = ["of", "matchIndex", "nextIndex", "state", "in flight"];

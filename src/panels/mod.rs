@@ -23,6 +23,7 @@ mod tabs;
 mod terminal;
 mod typing;
 
+use catalogue::t;
 use yew::prelude::*;
 
 use self::charts::Charts;
@@ -139,7 +140,9 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
     html! {
         <div class="panels" data-open={content.map(|_| "")} data-alone={covered.then_some("")}>
             if *wide {
-                <section class="panel-side" aria-label="Terminal">{ terminal() }</section>
+                <section class="panel-side" aria-label={t!("tab-terminal")}>
+                    { terminal() }
+                </section>
                 if has_tabs {
                     <Splitter split={Split::Terminal} />
                 }

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use lab_core::explain::inspect::{Fact, Group, NodeDetail, Table};
+use catalogue::t;
+use lab_core::explain::inspect::{Fact, Group, Label, NodeDetail, Table};
 use yew::prelude::*;
 
 use super::PanelOptions;
@@ -31,7 +32,7 @@ pub(super) fn NodePanel(props: &NodePanelProps) -> Html {
     html! {
         <div class="inspect">
             <div class="inspect-head">
-                <div class="choice" role="radiogroup" aria-label="Node">
+                <div class="choice" role="radiogroup" aria-label={t!("inspect-choose")}>
                     for node in shown.nodes.iter().copied() {
                         <label key={node}>
                             <input
@@ -44,17 +45,17 @@ pub(super) fn NodePanel(props: &NodePanelProps) -> Html {
                         </label>
                     }
                 </div>
-                <strong data-hue={words::hue(shown.term)}>{ &shown.summary }</strong>
+                <strong data-hue={words::hue(shown.term)}>{ shown.summary.to_string() }</strong>
                 <label class="check">
                     <input type="checkbox" checked={*explains} onchange={toggle} />
-                    { "Explain" }
+                    { t!("inspect-explain") }
                 </label>
             </div>
             <div
                 class="scroll"
                 tabindex="0"
                 role="region"
-                aria-label={format!("n{} from inside", shown.id)}
+                aria-label={t!("inspect-region", node = words::node(shown.id))}
             >
                 <div class="fact-groups">
                     { for shown.groups.iter().map(|group| facts(group, *explains)) }
@@ -62,7 +63,7 @@ pub(super) fn NodePanel(props: &NodePanelProps) -> Html {
                 { for shown.tables.iter().map(|table| facts_table(table, *explains)) }
                 if !shown.log.is_empty() {
                     <figure class="server-log">
-                        <figcaption>{ "Log of the process, as etcd writes it" }</figcaption>
+                        <figcaption>{ t!("inspect-server-log") }</figcaption>
                         <pre>{ shown.log.join("\n") }</pre>
                     </figure>
                 }
@@ -71,41 +72,45 @@ pub(super) fn NodePanel(props: &NodePanelProps) -> Html {
     }
 }
 
-/// An explanation as a tooltip, if there is one.
-fn tooltip(why: &'static str) -> Option<&'static str> {
-    Some(why).filter(|why| !why.is_empty())
+/// The explanation of a label, if it has one.
+fn why(label: &Label) -> Option<String> {
+    label.why.as_ref().map(ToString::to_string)
 }
 
 fn facts(group: &Group, explains: bool) -> Html {
-    html! {
-        <div key={group.name} class="facts" role="group" aria-label={group.name}>
-            <strong aria-hidden="true">{ group.name }</strong>
-            <dl>
-                for Fact { name, value, why } in &group.facts {
-                    <div key={*name} title={tooltip(why)}>
-                        <dt>{ *name }</dt>
-                        <dd>{ value }</dd>
-                        if explains && !why.is_empty() {
-                            <dd class="why">{ *why }</dd>
-                        }
-                    </div>
+    let fact = |Fact { label, value }: &Fact| {
+        let why = why(label);
+        html! {
+            <div title={why.clone()}>
+                <dt>{ label.name.to_string() }</dt>
+                <dd>{ value.to_string() }</dd>
+                if let Some(why) = why.filter(|_| explains) {
+                    <dd class="why">{ why }</dd>
                 }
-            </dl>
+            </div>
+        }
+    };
+    let name = group.name.to_string();
+    html! {
+        <div key={group.name.id()} class="facts" role="group" aria-label={name.clone()}>
+            <strong aria-hidden="true">{ name }</strong>
+            <dl>{ for group.facts.iter().map(fact) }</dl>
         </div>
     }
 }
 
 fn facts_table(table: &Table, explains: bool) -> Html {
-    let explained = table.columns.iter().filter(|(_, why)| explains && !why.is_empty());
+    let columns = table.columns.iter().filter(|_| explains);
+    let explained = columns.filter_map(|column| Some((&column.name, why(column)?)));
     html! {
         <>
             <table class="grid">
-                <caption>{ &table.name }</caption>
+                <caption>{ table.name.to_string() }</caption>
                 if !table.rows.is_empty() {
                     <thead>
                         <tr>
-                            for (name, why) in table.columns.iter().copied() {
-                                <th scope="col" title={tooltip(why)}>{ name }</th>
+                            for column in &table.columns {
+                                <th scope="col" title={why(column)}>{ column.name.to_string() }</th>
                             }
                         </tr>
                     </thead>
@@ -114,9 +119,9 @@ fn facts_table(table: &Table, explains: bool) -> Html {
                             <tr data-hue={words::hue(row.term)}>
                                 for (place, text) in row.cells.iter().enumerate() {
                                     if place == 0 {
-                                        <th scope="row">{ text }</th>
+                                        <th scope="row">{ text.to_string() }</th>
                                     } else {
-                                        <td><bdi>{ text }</bdi></td>
+                                        <td><bdi>{ text.to_string() }</bdi></td>
                                     }
                                 }
                             </tr>
@@ -125,7 +130,7 @@ fn facts_table(table: &Table, explains: bool) -> Html {
                 }
             </table>
             for (name, why) in explained {
-                <p class="why"><b>{ *name }</b>{ format!(": {why}") }</p>
+                <p class="why"><b>{ name.to_string() }</b>{ format!(": {why}") }</p>
             }
         </>
     }

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use catalogue::t;
 use yew::prelude::*;
 
 use super::typing::Typing;
@@ -13,7 +14,7 @@ use crate::platform::{dom, field};
 const COMPLETIONS_MAX: usize = 24;
 /// A paste with more lines runs at once, as in a real terminal.
 const LINES_MAX: usize = 500;
-/// Longest text for which the sign in front says at once whether it is complete.
+/// Maximum length of a text that is checked for completeness on every key, for the prompt sign.
 const SIGNED_MAX: usize = 5_000;
 
 #[derive(Properties, PartialEq)]
@@ -78,12 +79,11 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
         }
     };
     let (sign, placeholder) = match (*reads_input, *busy) {
-        (true, _) => ("> ", "next line of its input; Ctrl-D ends it"),
-        (_, true) => ("… ", "runs; Stop or Ctrl-C interrupts it"),
-        _ if typing.text.len() <= SIGNED_MAX && typing.wants_more() => ("> ", ""),
-        _ => ("$ ", props.to_type.as_deref().unwrap_or("etcdctl put name john")),
+        (true, _) => ("> ", t!("prompt-input")),
+        (_, true) => ("… ", t!("prompt-running")),
+        _ if typing.text.len() <= SIGNED_MAX && typing.wants_more() => ("> ", String::new()),
+        _ => ("$ ", props.to_type.as_deref().unwrap_or("etcdctl put name john").to_owned()),
     };
-    let placeholder = placeholder.to_owned();
     {
         // An empty field is as high as its placeholder.
         let area = area.clone();
@@ -104,7 +104,7 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
             <textarea
                 ref={area}
                 id="terminal-line"
-                aria-label="Command"
+                aria-label={t!("prompt-label")}
                 aria-describedby="terminal-help"
                 rows="1"
                 spellcheck="false"
@@ -117,7 +117,7 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
                 {onpaste}
                 onkeydown={onkeydown(props, newest, update)}
             />
-            <span id="terminal-help" class="hidden-text">{ HELP }</span>
+            <span id="terminal-help" class="hidden-text">{ t!("prompt-help") }</span>
             if *busy {
                 <button
                     type="button"
@@ -125,27 +125,23 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
                     data-stop=""
                     onclick={on_action.reform(|_| Action::Interrupt)}
                 >
-                    { "Stop" }
+                    { t!("prompt-stop") }
                 </button>
             } else {
                 <button type="button" class="terminal-clear" onclick={copy}>
                     { match *copied {
-                        None => "Copy",
-                        Some(true) => "Copied",
-                        Some(false) => "This browser doesn’t allow copying here",
+                        None => t!("prompt-copy"),
+                        Some(true) => t!("prompt-copied"),
+                        Some(false) => t!("prompt-copy-failed"),
                     } }
                 </button>
             }
             <button type="button" class="terminal-clear" onclick={on_clear.reform(|_| ())}>
-                { "Clear" }
+                { t!("prompt-clear") }
             </button>
         </div>
     }
 }
-
-const HELP: &str = "Tab completes a word. To leave the terminal, press Escape, then Tab. Up arrow \
-    brings back earlier lines, and Ctrl-R searches them for what you typed. Ctrl-C interrupts, \
-    Ctrl-U clears the line, Ctrl-L clears the terminal.";
 
 /// The keys of a shell. They act on the current text of the field.
 fn onkeydown(

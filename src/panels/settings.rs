@@ -3,9 +3,11 @@
 
 use std::rc::Rc;
 
+use catalogue::t;
 use lab_core::explain::advice::Advice;
 use lab_core::explain::dials::{ChoiceView, DialView, SettingsView, SwitchView};
 use lab_core::explain::view::Level;
+use lab_core::lesson::{Inline, inline};
 use yew::prelude::*;
 
 use super::dial::Dial;
@@ -27,9 +29,9 @@ pub(super) fn Settings(props: &SettingsProps) -> Html {
         let lines = settings.reset.clone();
         on_action.reform(move |_| Action::Run(lines.clone()))
     };
-    let dial = |dial: &DialView, error_id: String, explained: bool| {
+    let dial = |dial: &DialView, error_id: String| {
         let (key, dial) = (error_id.clone(), dial.clone());
-        html! { <Dial {key} {settings} {dial} {error_id} {explained} {on_action} /> }
+        html! { <Dial {key} {settings} {dial} {error_id} {on_action} /> }
     };
     let dials = settings.dials.iter().enumerate();
     let clocks = settings.clocks.iter().enumerate();
@@ -38,49 +40,40 @@ pub(super) fn Settings(props: &SettingsProps) -> Html {
             class="scroll settings"
             tabindex="0"
             role="region"
-            aria-label="Cluster settings"
+            aria-label={t!("settings-panel")}
         >
-            <div class="advice" role="status" aria-label="What cannot work">
+            <div class="advice" role="status" aria-label={t!("settings-advice")}>
                 { for settings.advice.iter().map(advice) }
-                if !settings.outlook.is_empty() {
-                    <p>{ &settings.outlook }</p>
+                if let Some(failover) = settings.failover {
+                    <p>{ failover.message().to_string() }</p>
                 }
             </div>
             { group(
-                "Network, disks and timing",
-                dials.map(|(place, it)| dial(it, format!("dial-0-{place}"), true)).collect(),
+                t!("settings-dials"),
+                dials.map(|(place, it)| dial(it, format!("dial-0-{place}"))).collect(),
             ) }
             { group(
-                "Clocks",
-                clocks.map(|(place, it)| dial(it, format!("dial-1-{place}"), false)).collect(),
+                t!("settings-clocks"),
+                clocks.map(|(place, it)| dial(it, format!("dial-1-{place}"))).collect(),
             ) }
-            { group("Release of etcd", html! {
+            { group(t!("settings-release"), html! {
                 <>
-                    { choices("Release of etcd", &settings.releases, on_action) }
+                    { choices(t!("settings-release"), &settings.releases, on_action) }
                     <p class="why">
-                        { "Another release starts a new cluster. " }
-                        <a href="etcd-releases.html">{ "What differs" }</a>
+                        { t!("settings-release-explained") }
+                        { " " }
+                        <a href="etcd-releases.html">{ t!("settings-release-differences") }</a>
                     </p>
                 </>
             }) }
-            { group("Certificates of clients", html! {
+            { group(t!("settings-certificates"), html! {
                 <>
-                    { choices("Certificates of clients", &settings.certificates, on_action) }
-                    <p class="why">
-                        { "If they are needed, give " }
-                        <code>{ "etcdctl" }</code>
-                        { " the flags " }
-                        <code>{ "--cacert" }</code>
-                        { ", " }
-                        <code>{ "--cert" }</code>
-                        { " and " }
-                        <code>{ "--key" }</code>
-                        { ", each with any path." }
-                    </p>
+                    { choices(t!("settings-certificates"), &settings.certificates, on_action) }
+                    <p class="why">{ with_code(&t!("settings-certificates-explained")) }</p>
                 </>
             }) }
-            { group("Settings of etcd", switches(&settings.switches, on_action)) }
-            { group("Rules of Raft", switches(&settings.rules, on_action)) }
+            { group(t!("settings-switches"), switches(&settings.switches, on_action)) }
+            { group(t!("settings-rules"), switches(&settings.rules, on_action)) }
             <button
                 type="button"
                 class="button"
@@ -88,15 +81,24 @@ pub(super) fn Settings(props: &SettingsProps) -> Html {
                 onclick={reset}
             >
                 { icon(icon::RESET) }
-                { "Reset to defaults" }
+                { t!("settings-reset") }
             </button>
         </div>
     }
 }
 
-fn group(name: &'static str, content: Html) -> Html {
+/// Renders a sentence with code between backticks.
+fn with_code(text: &str) -> Html {
+    let piece = |piece: Inline<'_>| match piece {
+        Inline::Text(text) => html! { { text } },
+        Inline::Code(code) => html! { <code>{ code }</code> },
+    };
+    inline(text).map(piece).collect()
+}
+
+fn group(name: String, content: Html) -> Html {
     html! {
-        <div class="setting-group" role="group" aria-label={name}>
+        <div class="setting-group" role="group" aria-label={name.clone()}>
             <strong aria-hidden="true">{ name }</strong>
             { content }
         </div>
@@ -104,25 +106,27 @@ fn group(name: &'static str, content: Html) -> Html {
 }
 
 fn advice(advice: &Advice) -> Html {
-    let sign = match advice.level {
+    let sign = match advice.level() {
         Level::Bad => icon::BAD,
         Level::Warning => icon::WARN,
         Level::Neutral | Level::Good => icon::DOT,
     };
     html! {
-        <p data-level={words::level(advice.level)}>
+        <p data-level={words::level(advice.level())}>
             { icon(sign) }
-            <span>{ &advice.text }</span>
+            <span>{ advice.message().to_string() }</span>
         </p>
     }
 }
 
-fn choices(label: &'static str, choices: &[ChoiceView], on_action: &Callback<Action>) -> Html {
+fn choices(label: String, choices: &[ChoiceView], on_action: &Callback<Action>) -> Html {
     let onchange = on_action.reform(|event: Event| Action::Run(dom::value(&event)));
     html! {
         <select class="field" aria-label={label} {onchange}>
             for ChoiceView { name, is_chosen, line } in choices {
-                <option key={*name} value={line.clone()} selected={*is_chosen}>{ *name }</option>
+                <option key={line.as_str()} value={line.clone()} selected={*is_chosen}>
+                    { name.to_string() }
+                </option>
             }
         </select>
     }
@@ -134,16 +138,16 @@ fn switches(switches: &[SwitchView], on_action: &Callback<Action>) -> Html {
         on_action.reform(move |_: Event| Action::Run(line.clone()))
     };
     html! {
-        for SwitchView { name, title, what, source, on, line } in switches {
+        for SwitchView { name, words, on, line } in switches {
             <div key={*name} class="switch" data-off={(!on).then_some("")}>
                 <label class="check">
                     <input type="checkbox" role="switch" checked={*on} onchange={run(line)} />
-                    <span>{ *title }</span>
+                    <span>{ words.title.to_string() }</span>
                 </label>
                 <p class="why">
-                    { *what }
+                    { words.risk.to_string() }
                     { " " }
-                    <cite>{ *source }</cite>
+                    <cite>{ words.source.to_string() }</cite>
                     { " · " }
                     <code>{ *name }</code>
                 </p>

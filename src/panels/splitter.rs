@@ -1,5 +1,6 @@
 //! Bars that resize the parts of the lab, by pointer or arrow keys. Their positions are saved.
 
+use catalogue::t;
 use yew::prelude::*;
 
 use crate::platform::split;
@@ -80,8 +81,8 @@ pub(crate) fn Splitter(props: &SplitterProps) -> Html {
         }
     };
     let (orientation, label) = match split {
-        Split::Terminal => ("vertical", "Terminal width"),
-        Split::Panels => ("horizontal", "Panel height"),
+        Split::Terminal => ("vertical", t!("splitter-terminal")),
+        Split::Panels => ("horizontal", t!("splitter-panels")),
     };
     html! {
         <div
@@ -89,7 +90,7 @@ pub(crate) fn Splitter(props: &SplitterProps) -> Html {
             class="splitter"
             role="separator"
             tabindex="0"
-            title="Drag it, or use the arrow keys. Double-click to reset it."
+            title={t!("splitter-help")}
             aria-label={label}
             aria-orientation={orientation}
             aria-valuemin={min.to_string()}

@@ -1,16 +1,18 @@
 //! Elements that several panels use: a table, its cells, a row of choices.
 
+use std::fmt::Display;
+
 use yew::prelude::*;
 
 /// A table with a caption and column headings.
-pub(super) fn table(caption: String, columns: &[&'static str], rows: Html) -> Html {
+pub(super) fn table(caption: String, columns: &[impl Display], rows: Html) -> Html {
     html! {
         <table class="grid">
             <caption>{ caption }</caption>
             <thead>
                 <tr>
-                    for column in columns.iter().copied() {
-                        <th scope="col">{ column }</th>
+                    for column in columns {
+                        <th scope="col">{ column.to_string() }</th>
                     }
                 </tr>
             </thead>
@@ -26,14 +28,14 @@ pub(super) fn text_cells(texts: impl IntoIterator<Item = String>) -> Html {
 
 /// A row of buttons, one of which is pressed.
 pub(super) fn choices<T: Copy + PartialEq + 'static>(
-    label: &'static str,
-    options: &[(T, &'static str)],
+    label: impl Display,
+    options: &[(T, impl Display)],
     chosen: T,
     on_choose: &Callback<T>,
 ) -> Html {
     html! {
-        <div class="choices-row" role="group" aria-label={label}>
-            for (option, name) in options.iter().copied() {
+        <div class="choices-row" role="group" aria-label={label.to_string()}>
+            for (option, name) in options.iter().map(|(option, name)| (*option, name.to_string())) {
                 <button
                     type="button"
                     class="button"

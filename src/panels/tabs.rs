@@ -1,5 +1,6 @@
 //! The tabs of the panels, for pointers and arrow keys.
 
+use catalogue::t;
 use yew::prelude::*;
 
 use crate::app::action::Action;
@@ -46,19 +47,19 @@ impl Tab {
         Tab::all(false).iter().copied().find(|tab| tab.id() == id)
     }
 
-    /// The label.
-    fn label(self) -> &'static str {
+    /// Text on the tab.
+    fn label(self) -> String {
         match self {
-            Tab::Tools => "Tools",
-            Tab::Terminal => "Terminal",
-            Tab::Keys => "Keys",
-            Tab::Logs => "Logs",
-            Tab::Events => "Events",
-            Tab::Messages => "Messages",
-            Tab::Clients => "Clients",
-            Tab::Charts => "Charts",
-            Tab::Node => "Node",
-            Tab::Settings => "Settings",
+            Tab::Tools => t!("tab-tools"),
+            Tab::Terminal => t!("tab-terminal"),
+            Tab::Keys => t!("tab-keys"),
+            Tab::Logs => t!("tab-logs"),
+            Tab::Events => t!("tab-events"),
+            Tab::Messages => t!("tab-messages"),
+            Tab::Clients => t!("tab-clients"),
+            Tab::Charts => t!("tab-charts"),
+            Tab::Node => t!("tab-node"),
+            Tab::Settings => t!("tab-settings"),
         }
     }
 
@@ -137,7 +138,7 @@ pub(super) fn TabList(props: &TabListProps) -> Html {
     let onclick = |tab: Tab| {
         let (on_action, closes) = (on_action.clone(), open == Some(tab) && !wide);
         move |event: MouseEvent| {
-            // A key has no clicks to count. An arrow key has opened this panel, so Enter goes into it.
+            // A click count of 0 means the keyboard. Enter moves the focus into the open panel.
             if closes && event.detail() == 0 {
                 dom::focus_in(&tab.panel_id());
             } else {
@@ -166,7 +167,7 @@ pub(super) fn TabList(props: &TabListProps) -> Html {
     html! {
         <div class="tab-row">
             // Firefox puts elements that scroll into the tab order unless they have a tabindex.
-            <div class="tabs" role="tablist" aria-label="Panels" tabindex="-1">
+            <div class="tabs" role="tablist" aria-label={t!("tab-list")} tabindex="-1">
                 for (place, tab) in tabs.iter().copied().enumerate() {
                     <button
                         key={tab.id()}
@@ -191,10 +192,10 @@ pub(super) fn TabList(props: &TabListProps) -> Html {
                 <button
                     type="button"
                     class="tab"
-                    title="All panels and tools"
+                    title={t!("tab-more-explained")}
                     onclick={on_action.reform(|_| Action::ShowAll)}
                 >
-                    { "More" }
+                    { t!("tab-more") }
                 </button>
             }
         </div>

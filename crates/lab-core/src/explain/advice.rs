@@ -6,25 +6,181 @@
 
 use std::cmp::Reverse;
 
+use catalogue::{Message, msg};
 use sim::member::election_ticks;
 use sim::member::raft_core::{NodeId, Rule};
 use sim::{Cluster, Condition, Ppm, Settings, percentage_text, rate_text, spaced, span};
 
 use crate::explain::view::Level;
-use crate::explain::words::in_words;
 
 /// How long etcdctl waits for an answer.
 const CLIENT_PATIENCE_MICROS: u64 = 5_000_000;
 /// A follower that misses its leader by chance more often than this gets a warning.
 const STARVED_EVERY_MICROS: u64 = 120_000_000;
 
-/// A warning about settings.
+/// A warning about settings. Times are virtual microseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Advice {
-    /// How bad it is.
-    pub level: Level,
-    /// What will happen, and which settings cause it.
-    pub text: String,
+pub enum Advice {
+    /// Every message is lost.
+    TotalLoss,
+    /// Followers miss so many heartbeats in a row that they time out.
+    MissedHeartbeats {
+        /// Share of messages that are lost.
+        loss_ppm: u32,
+        /// Number of heartbeats in one election timeout.
+        heartbeats: u64,
+        /// Mean time between two such timeouts.
+        every: u64,
+    },
+    /// CheckQuorum ends every term before the first heartbeat is answered.
+    LeaderStepsDown {
+        /// One-way delay between nodes.
+        latency: u64,
+        /// Minimum election timeout.
+        timeout: u64,
+    },
+    /// Votes always arrive after the candidate has timed out.
+    VotesAlwaysLate {
+        /// One-way delay between nodes.
+        latency: u64,
+        /// Duration of a disk sync.
+        sync: u64,
+        /// Maximum time that a candidate waits.
+        timeout: u64,
+    },
+    /// Votes can arrive after the candidate has timed out.
+    VotesSometimesLate {
+        /// One-way delay between nodes.
+        latency: u64,
+        /// Maximum extra delay of a message.
+        jitter: u64,
+        /// Duration of a disk sync.
+        sync: u64,
+        /// Minimum time that a candidate waits.
+        timeout: u64,
+    },
+    /// A follower can time out between two heartbeats of a healthy leader.
+    EarlyTimeout {
+        /// Minimum time that the follower with the fastest clock waits.
+        timeout: u64,
+        /// Heartbeat interval of a leader with the slowest clock.
+        interval: u64,
+        /// Maximum extra delay of a message.
+        jitter: u64,
+        /// Those two clocks with their rates in parts per million, unless they keep real time.
+        clocks: Vec<(NodeId, u32)>,
+    },
+    /// Messages often overtake each other.
+    Reordering {
+        /// One-way delay between nodes.
+        latency: u64,
+        /// Maximum extra delay of a message.
+        jitter: u64,
+    },
+    /// Every write takes longer than etcdctl waits.
+    SlowWrites {
+        /// Round trip between the client and a node.
+        client: u64,
+        /// Round trip between nodes.
+        nodes: u64,
+        /// Duration of a disk sync.
+        sync: u64,
+    },
+}
+
+impl Advice {
+    /// Severity of the warning.
+    pub fn level(&self) -> Level {
+        match self {
+            Advice::TotalLoss
+            | Advice::LeaderStepsDown { .. }
+            | Advice::VotesAlwaysLate { .. }
+            | Advice::SlowWrites { .. } => Level::Bad,
+            Advice::MissedHeartbeats { .. }
+            | Advice::VotesSometimesLate { .. }
+            | Advice::EarlyTimeout { .. } => Level::Warning,
+            Advice::Reordering { .. } => Level::Neutral,
+        }
+    }
+
+    /// Says what will happen, and which settings cause it.
+    pub fn message(&self) -> Message {
+        match *self {
+            Advice::TotalLoss => msg!("advice-total-loss"),
+            Advice::MissedHeartbeats { loss_ppm, heartbeats, every } => {
+                let loss = spaced(&percentage_text(Ppm(loss_ppm)));
+                msg!("advice-missed-heartbeats", loss, heartbeats, every = span(every))
+            }
+            Advice::LeaderStepsDown { latency, timeout } => {
+                msg!("advice-leader-steps-down", latency = span(latency), timeout = span(timeout))
+            }
+            Advice::VotesAlwaysLate { latency, sync, timeout } => {
+                let [latency, sync, timeout] = [latency, sync, timeout].map(span);
+                msg!("advice-votes-always-late", latency, sync, timeout)
+            }
+            Advice::VotesSometimesLate { latency, jitter, sync, timeout } => {
+                let [latency, jitter, sync, timeout] = [latency, jitter, sync, timeout].map(span);
+                msg!("advice-votes-sometimes-late", latency, jitter, sync, timeout)
+            }
+            Advice::EarlyTimeout { timeout, interval, jitter, ref clocks } => {
+                let (timeout, interval) = (span(timeout), span(interval));
+                let advice = match jitter {
+                    0 => msg!("advice-early-timeout", timeout, interval),
+                    _ => msg!(
+                        "advice-early-timeout-jitter",
+                        timeout,
+                        interval,
+                        jitter = span(jitter)
+                    ),
+                };
+                clocks.iter().rfold(advice, |advice, (node, rate_ppm)| {
+                    let rate = spaced(&rate_text(Ppm(*rate_ppm)));
+                    msg!("advice-with-clock", node = node.to_string(), rate, advice)
+                })
+            }
+            Advice::Reordering { latency, jitter } => {
+                msg!("advice-reordering", latency = span(latency), jitter = span(jitter))
+            }
+            Advice::SlowWrites { client, nodes, sync } => {
+                let (total, timeout) = (span(client + nodes + sync), span(CLIENT_PATIENCE_MICROS));
+                let [client, nodes, sync] = [client, nodes, sync].map(span);
+                msg!("advice-slow-writes", total, client, nodes, sync, timeout)
+            }
+        }
+    }
+}
+
+/// Forecast for the failure of the current leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Failover {
+    /// Too few voters would be left to elect another leader.
+    NoQuorum {
+        /// Number of running voters other than the leader.
+        left: u64,
+        /// Number of configured voters.
+        voters: u64,
+        /// Number of votes that a candidate needs.
+        quorum: u64,
+    },
+    /// Another leader is elected.
+    Replaced {
+        /// Median time until then.
+        after_micros: u64,
+    },
+}
+
+impl Failover {
+    /// The forecast in words.
+    pub fn message(self) -> Message {
+        match self {
+            Failover::NoQuorum { left, voters, quorum } => {
+                msg!("advice-failover-no-quorum", left, voters, quorum)
+            }
+            Failover::Replaced { after_micros } => {
+                msg!("advice-failover-time", time = span(after_micros))
+            }
+        }
+    }
 }
 
 /// The settings that matter, in virtual microseconds.
@@ -68,85 +224,43 @@ pub(crate) fn advise(cluster: &Cluster) -> Vec<Advice> {
     let facts = Facts::of(cluster);
     let mut advice = Vec::new();
     if facts.voters > 1 {
-        lost(&facts, &mut advice);
-        elections(&facts, &mut advice);
-        impatience(&facts, &mut advice);
-        overtaking(&facts, &mut advice);
+        let found = [lost(&facts), elections(&facts), impatience(&facts), overtaking(&facts)];
+        advice.extend(found.into_iter().flatten());
     }
-    slow_writes(&facts, &mut advice);
-    advice.sort_by_key(|advice| Reverse(advice.level));
+    advice.extend(slow_writes(&facts));
+    advice.sort_by_key(|advice| Reverse(advice.level()));
     advice
-}
-
-fn say(advice: &mut Vec<Advice>, level: Level, text: String) {
-    advice.push(Advice { level, text });
 }
 
 /// Checks that a candidate can win before its own timer runs out, and that a new leader hears from
 /// a majority before CheckQuorum ends its term.
-fn elections(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
+fn elections(facts: &Facts<'_>) -> Option<Advice> {
     let settings = facts.settings;
-    let trip = format!("A round trip takes 2 × {}", span(settings.latency.0));
+    let (latency, jitter, sync) = (settings.latency.0, settings.jitter.0, settings.sync_latency.0);
     let timeout = facts.time_of(facts.ticks);
     // The first heartbeat is answered one round trip after the election at the earliest. The leader
     // checks after one election timeout (thesis §6.2).
     if settings.rules_in_force().on(Rule::CheckQuorum) && facts.round_trip > timeout {
-        return say(
-            advice,
-            Level::Bad,
-            format!(
-                "{trip}, longer than the election timeout of {}: a new leader doesn’t hear from a \
-                 majority in time and steps down. Elections keep failing.",
-                span(timeout)
-            ),
-        );
+        return Some(Advice::LeaderStepsDown { latency, timeout });
     }
     // Voters write their vote to disk before they answer.
-    let (longest, sync) = (facts.time_of(facts.ticks_max), settings.sync_latency.0);
-    let and_sync = |times: &str| {
-        if sync >= 1_000 { format!(" and the disk {times}{}", span(sync)) } else { String::new() }
-    };
+    let longest = facts.time_of(facts.ticks_max);
     if facts.round_trip + sync > longest {
-        return say(
-            advice,
-            Level::Bad,
-            format!(
-                "{trip}{}, but a candidate waits at most {}: no node can win an election.",
-                and_sync(""),
-                span(longest)
-            ),
-        );
+        return Some(Advice::VotesAlwaysLate { latency, sync, timeout: longest });
     }
     let slowest = facts.round_trip + facts.round_trip_jitter + 2 * sync;
-    let shortest = facts.time_of(facts.ticks - 1);
-    if slowest > shortest {
-        say(
-            advice,
-            Level::Warning,
-            format!(
-                "{trip}{}{}, and a candidate may wait only {}: votes can come too late, and \
-                 elections need several tries.",
-                and_jitter("2 × ", settings.jitter.0),
-                and_sync("2 × "),
-                span(shortest)
-            ),
-        );
-    }
-}
-
-fn and_jitter(times: &str, jitter: u64) -> String {
-    if jitter > 0 { format!(" + {times}{} of jitter", span(jitter)) } else { String::new() }
+    let timeout = facts.time_of(facts.ticks - 1);
+    (slowest > timeout).then_some(Advice::VotesSometimesLate { latency, jitter, sync, timeout })
 }
 
 /// Checks that no follower times out between two heartbeats of a healthy leader.
-fn impatience(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
+fn impatience(facts: &Facts<'_>) -> Option<Advice> {
     let mut rates = facts.cluster.configuration().voters.iter().map(|id| {
         let rate = facts.cluster.node(id).clock_rate_ppm();
         (id, rate)
     });
     // The fastest clock times out on the slowest of the others. Among equals, the first one counts.
-    let Some(mut fastest) = rates.next() else { return };
-    let Some(mut slowest) = rates.next() else { return };
+    let (mut fastest, mut slowest) = (rates.next()?, rates.next()?);
     if slowest.1 > fastest.1 {
         (fastest, slowest) = (slowest, fastest);
     }
@@ -159,36 +273,19 @@ fn impatience(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
     }
     let by_clock = |span: u64, (_, rate): (NodeId, u32)| span * 1_000_000 / u64::from(rate);
     let jitter = facts.settings.jitter.0;
-    let gap = by_clock(facts.settings.heartbeat.0, slowest);
-    let patience = by_clock(facts.time_of(facts.ticks - 1), fastest);
-    if gap + jitter <= patience {
-        return;
-    }
-    let named = |what: &str, (id, rate): (NodeId, u32), usual: &str| match rate {
-        1_000_000 => usual.to_owned(),
-        rate => format!("{what}{id}, whose clock runs at {},", spaced(&rate_text(Ppm(rate)))),
-    };
-    say(
-        advice,
-        Level::Warning,
-        format!(
-            "{} may time out after {}, but {} come every {}{}: it starts an election \
-             although the leader is alive.",
-            named("", fastest, "A follower"),
-            span(patience),
-            named("the heartbeats of ", slowest, "a leader's heartbeats"),
-            span(gap),
-            and_jitter("", jitter)
-        ),
-    );
+    let interval = by_clock(facts.settings.heartbeat.0, slowest);
+    let timeout = by_clock(facts.time_of(facts.ticks - 1), fastest);
+    (interval + jitter > timeout).then(|| {
+        let clocks = [fastest, slowest].into_iter().filter(|(_, rate)| *rate != 1_000_000);
+        Advice::EarlyTimeout { timeout, interval, jitter, clocks: clocks.collect() }
+    })
 }
 
 /// Checks whether message loss alone makes followers miss their leader.
-fn lost(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
+fn lost(facts: &Facts<'_>) -> Option<Advice> {
     let loss = u64::from(facts.settings.loss_ppm);
     if loss == 1_000_000 {
-        let text = "Every message gets lost, so no node can be elected.".to_owned();
-        return say(advice, Level::Bad, text);
+        return Some(Advice::TotalLoss);
     }
     // In parts of a million million, so that small chances do not round to 0.
     let mut all_lost = 1_000_000_000_000;
@@ -196,86 +293,45 @@ fn lost(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
         all_lost = all_lost * loss / 1_000_000;
     }
     // Timeouts without a heartbeat, per million timeouts.
-    let in_vain = all_lost * (facts.voters - 1) / 1_000_000;
-    if in_vain == 0 {
-        return;
-    }
-    let every = facts.time_of(facts.ticks) * 1_000_000 / in_vain;
-    if every > STARVED_EVERY_MICROS {
-        return;
-    }
-    say(
-        advice,
-        Level::Warning,
-        format!(
-            "If {} of the messages get lost, a follower misses {} in a row about every {}. It then \
-             starts an election although the leader is alive.",
-            spaced(&percentage_text(Ppm(facts.settings.loss_ppm))),
-            in_words(facts.ticks, "heartbeat"),
-            span(every)
-        ),
-    );
+    let missed = all_lost * (facts.voters - 1) / 1_000_000;
+    let every = (facts.time_of(facts.ticks) * 1_000_000).checked_div(missed)?;
+    let (loss_ppm, heartbeats) = (facts.settings.loss_ppm, facts.ticks);
+    (every <= STARVED_EVERY_MICROS).then_some(Advice::MissedHeartbeats {
+        loss_ppm,
+        heartbeats,
+        every,
+    })
 }
 
-fn overtaking(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
+/// Checks whether jitter often changes the order of messages.
+fn overtaking(facts: &Facts<'_>) -> Option<Advice> {
     let (latency, jitter) = (facts.settings.latency.0, facts.settings.jitter.0);
-    if jitter > latency {
-        say(
-            advice,
-            Level::Neutral,
-            format!(
-                "Jitter of {} is more than the latency of {}: messages often overtake each other, \
-                 and entries that arrive early are refused and sent again.",
-                span(jitter),
-                span(latency)
-            ),
-        );
-    }
+    (jitter > latency).then_some(Advice::Reordering { latency, jitter })
 }
 
 /// Checks that writes are answered before their client gives up.
-fn slow_writes(facts: &Facts<'_>, advice: &mut Vec<Advice>) {
+fn slow_writes(facts: &Facts<'_>) -> Option<Advice> {
     let settings = facts.settings;
     let (client, sync) = (2 * settings.client_latency.0, settings.sync_latency.0);
-    let round_trip = if facts.voters > 1 { facts.round_trip } else { 0 };
-    let least = client + round_trip + sync;
-    if least > CLIENT_PATIENCE_MICROS {
-        say(
-            advice,
-            Level::Bad,
-            format!(
-                "A write takes at least {} ({} for the client, {} between nodes, {} for a disk), \
-                 but etcdctl waits only {}: every write times out, and its outcome is unknown.",
-                span(least),
-                span(client),
-                span(round_trip),
-                span(sync),
-                span(CLIENT_PATIENCE_MICROS)
-            ),
-        );
-    }
+    let nodes = if facts.voters > 1 { facts.round_trip } else { 0 };
+    (client + nodes + sync > CLIENT_PATIENCE_MICROS).then_some(Advice::SlowWrites {
+        client,
+        nodes,
+        sync,
+    })
 }
 
-/// Median time until a lost leader is replaced.
-pub(crate) fn until_next_leader(cluster: &Cluster) -> String {
+/// Predicts what follows if the leader fails now; `None` if the settings can't work anyway.
+pub(crate) fn failover(cluster: &Cluster) -> Option<Failover> {
     let facts = Facts::of(cluster);
     let runs = |id: &NodeId| cluster.node(*id).condition() == Condition::Running;
     let running = cluster.configuration().voters.iter().filter(runs).count() as u64;
-    let (quorum, others) = (facts.voters / 2 + 1, running.saturating_sub(1));
-    if others < quorum {
-        return format!(
-            "If the leader fails now, the cluster can’t elect another: {others} of {} voters would \
-             be left, but {quorum} are needed.",
-            facts.voters
-        );
+    let (quorum, left) = (facts.voters / 2 + 1, running.saturating_sub(1));
+    if left < quorum {
+        return Some(Failover::NoQuorum { left, voters: facts.voters, quorum });
     }
-    if advise(cluster).iter().any(|advice| advice.level == Level::Bad) {
-        return String::new();
-    }
-    format!(
-        "A lost leader is typically replaced after about {}; later if votes split.",
-        span(replaced_after(&facts, others))
-    )
+    let can_work = advise(cluster).iter().all(|advice| advice.level() != Level::Bad);
+    can_work.then(|| Failover::Replaced { after_micros: replaced_after(&facts, left) })
 }
 
 /// Time in microseconds, if the first candidate wins. A follower's timer runs for `ticks - 1` to
@@ -305,8 +361,8 @@ mod tests {
     #[track_caller]
     fn check(setup: &str, level: Level, text: &str) {
         let advice = advise(session(3, 1, setup).cluster());
-        let first = advice.first().map(|advice| (advice.level, advice.text.as_str()));
-        assert_eq!(first, Some((level, text)), "{setup}");
+        let first = advice.first().map(|advice| (advice.level(), advice.message().to_string()));
+        assert_eq!(first, Some((level, text.to_owned())), "{setup}");
     }
 
     #[test]
@@ -314,34 +370,33 @@ mod tests {
         check(
             "set latency 600ms",
             Level::Bad,
-            "A round trip takes 2 × 600 ms, longer than the election timeout of 1 s: a new leader \
+            "A round trip takes 2 × 600 ms, longer than the election timeout of 1 s. A new leader \
              doesn’t hear from a majority in time and steps down. Elections keep failing.",
         );
         check(
             "set latency 1s\nset check-quorum off",
             Level::Bad,
-            "A round trip takes 2 × 1 s and the disk 2 ms, but a candidate waits at most 1.9 s: no \
-             node can win an election.",
+            "A vote takes 2 × 1 s on the network and 2 ms on disk. A candidate waits at most \
+             1.9 s, so no node can win an election.",
         );
         check(
             "set latency 440ms\nset jitter 20ms",
             Level::Warning,
-            "A round trip takes 2 × 440 ms + 2 × 20 ms of jitter and the disk 2 × 2 ms, and a \
-             candidate may wait only 900 ms: votes can come too late, and elections need several \
-             tries.",
+            "A vote can take 2 × 440 ms of latency, 2 × 20 ms of jitter and 2 × 2 ms on disk. A \
+             candidate may wait only 900 ms, so elections can need several tries.",
         );
         check(
             "set election-timeout 200ms",
             Level::Warning,
-            "A follower may time out after 100 ms, but a leader's heartbeats come every \
-             100 ms + 2 ms of jitter: it starts an election although the leader is alive.",
+            "A follower may time out after 100 ms, but heartbeats come every 100 ms, plus up to \
+             2 ms of jitter. It then starts an election although the leader is alive.",
         );
         check(
-            "clock n2 10x",
+            "clock n2 10x\nclock n3 0.5x\nset jitter 0s",
             Level::Warning,
-            "n2, whose clock runs at 10 ×, may time out after 90 ms, but a leader's \
-             heartbeats come every 100 ms + 2 ms of jitter: it starts an election although \
-             the leader is alive.",
+            "n2’s clock runs at 10 ×. n3’s clock runs at 0.5 ×. A follower may time out after \
+             90 ms, but heartbeats come every 200 ms. It then starts an election although the \
+             leader is alive.",
         );
         check("set loss 100%", Level::Bad, "Every message gets lost, so no node can be elected.");
         check(
@@ -353,14 +408,14 @@ mod tests {
         check(
             "set jitter 50ms",
             Level::Neutral,
-            "Jitter of 50 ms is more than the latency of 10 ms: messages often overtake each \
-             other, and entries that arrive early are refused and sent again.",
+            "Jitter of 50 ms is more than the latency of 10 ms, so messages often overtake each \
+             other. Entries that arrive early are rejected and sent again.",
         );
         check(
             "set sync-latency 5s\nset election-timeout 20s",
             Level::Bad,
-            "A write takes at least 5.02 s (2 ms for the client, 20 ms between nodes, 5 s for a \
-             disk), but etcdctl waits only 5 s: every write times out, and its outcome is unknown.",
+            "A write takes at least 5.02 s: 2 ms for the client, 20 ms between nodes and 5 s on \
+             disk. etcdctl waits only 5 s, so every write times out with an unknown outcome.",
         );
         for fine in
             ["", "set latency 200ms", "set loss 20%", "clock n2 1.2x", "nodes 1\nset latency 1s"]
@@ -385,7 +440,7 @@ mod tests {
         (led, term(&session) - before)
     }
 
-    /// Proves: the simulator confirms "keep failing" and "nobody can win". Without a warning about
+    /// Proves: the simulator confirms "keep failing" and "no node can win". Without a warning about
     /// elections, a leader stays.
     #[test]
     fn agrees_with_the_simulator() {
@@ -401,7 +456,7 @@ mod tests {
                 let setup = format!("set latency {latency}ms\n{more}");
                 let advice = advise(session(3, 1, &setup).cluster());
                 let (led, terms) = fares(&setup, 7);
-                match advice.first().map(|advice| advice.level) {
+                match advice.first().map(Advice::level) {
                     Some(Level::Bad) => {
                         said[0] += 1;
                         assert!(
@@ -446,10 +501,12 @@ mod tests {
             assert!(said.abs_diff(median) * 8 < median, "{nodes} {setup}: {said}, {median}");
         }
         let two = session(3, 1, "until leader\ncrash follower");
+        let forecast = failover(two.cluster()).expect("a forecast");
+        assert_eq!(forecast, Failover::NoQuorum { left: 1, voters: 3, quorum: 2 });
         assert_eq!(
-            until_next_leader(two.cluster()),
-            "If the leader fails now, the cluster can’t elect another: 1 of 3 voters would be \
-             left, but 2 are needed."
+            forecast.message().to_string(),
+            "If the leader fails now, the cluster can’t elect another. An election needs 2 of 3 \
+             voters, and only 1 would be left."
         );
     }
 }

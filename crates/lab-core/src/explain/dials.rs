@@ -1,15 +1,16 @@
 //! Settings of a cluster as dials and switches: the current value, its meaning, and the line that
 //! changes it. [`crate::explain::advice`] has the warnings.
 
+use catalogue::{Message, msg};
 use script::{Command, parse_line};
-use sim::member::raft_core::Rule;
+use sim::member::raft_core::{NodeId, Rule};
 use sim::member::{Micros, Release};
 use sim::{
     Certificates, Cluster, Ppm, Setting, Settings, SettingsError, duration_text, percentage_text,
     rate_text, spaced,
 };
 
-use crate::explain::advice::{Advice, advise, until_next_leader};
+use crate::explain::advice::{Advice, Failover, advise, failover};
 use crate::explain::rules::{self, RuleWords};
 
 /// All settings of a cluster.
@@ -25,8 +26,8 @@ pub struct SettingsView {
     pub rules: Vec<SwitchView>,
     /// Warnings, the worst first.
     pub advice: Vec<Advice>,
-    /// How soon a lost leader is replaced.
-    pub outlook: String,
+    /// Forecast for a failure of the leader.
+    pub failover: Option<Failover>,
     /// Releases of etcd, the newest first.
     pub releases: Vec<ChoiceView>,
     /// Whether clients need certificates.
@@ -37,16 +38,125 @@ pub struct SettingsView {
     settings: Settings,
 }
 
+/// Identifies a setting with a value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DialId {
+    /// One-way delay between nodes.
+    Latency,
+    /// Maximum extra delay of a message.
+    Jitter,
+    /// Share of messages that are lost.
+    Loss,
+    /// Heartbeat interval.
+    Heartbeat,
+    /// Minimum election timeout.
+    ElectionTimeout,
+    /// Duration of a disk sync.
+    SyncLatency,
+    /// One-way delay between a client and a node.
+    ClientLatency,
+    /// Number of entries between snapshots.
+    SnapshotCount,
+    /// Maximum size of a store.
+    Quota,
+    /// Clock rate of one node.
+    Clock(NodeId),
+}
+
+impl DialId {
+    /// Label of the dial.
+    pub fn name(self) -> Message {
+        match self {
+            DialId::Latency => msg!("dial-latency"),
+            DialId::Jitter => msg!("dial-jitter"),
+            DialId::Loss => msg!("dial-loss"),
+            DialId::Heartbeat => msg!("dial-heartbeat"),
+            DialId::ElectionTimeout => msg!("dial-election-timeout"),
+            DialId::SyncLatency => msg!("dial-sync-latency"),
+            DialId::ClientLatency => msg!("dial-client-latency"),
+            DialId::SnapshotCount => msg!("dial-snapshot-count"),
+            DialId::Quota => msg!("dial-quota"),
+            DialId::Clock(node) => msg!("dial-clock", node = node.to_string()),
+        }
+    }
+
+    /// Says what the setting means, and when a new value takes effect. Clocks need no explanation.
+    pub fn explanation(self) -> Option<Message> {
+        Some(match self {
+            DialId::Latency => msg!("dial-latency-explained"),
+            DialId::Jitter => msg!("dial-jitter-explained"),
+            DialId::Loss => msg!("dial-loss-explained"),
+            DialId::Heartbeat => msg!("dial-heartbeat-explained"),
+            DialId::ElectionTimeout => msg!("dial-election-timeout-explained"),
+            DialId::SyncLatency => msg!("dial-sync-latency-explained"),
+            DialId::ClientLatency => msg!("dial-client-latency-explained"),
+            DialId::SnapshotCount => msg!("dial-snapshot-count-explained"),
+            DialId::Quota => msg!("dial-quota-explained"),
+            DialId::Clock(_) => return None,
+        })
+    }
+
+    /// The error for a text that the language doesn't accept as this dial's value.
+    fn syntax_error(self) -> DialError {
+        match self {
+            DialId::Latency
+            | DialId::Jitter
+            | DialId::Heartbeat
+            | DialId::ElectionTimeout
+            | DialId::SyncLatency
+            | DialId::ClientLatency => DialError::NotATime,
+            DialId::Loss => DialError::NotAPercentage,
+            DialId::SnapshotCount | DialId::Quota => DialError::NotACount,
+            DialId::Clock(_) => DialError::NotARate,
+        }
+    }
+}
+
+/// Reason why a typed value is rejected.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DialError {
+    /// The text isn't a duration.
+    NotATime,
+    /// The text isn't a percentage up to 100.
+    NotAPercentage,
+    /// The text isn't a positive whole number.
+    NotACount,
+    /// The text isn't a clock rate within the limits.
+    NotARate,
+    /// The value is out of range, or conflicts with another setting.
+    OutOfRange(SettingsError),
+}
+
+impl DialError {
+    /// Says what to enter instead.
+    pub fn message(&self) -> Message {
+        match self {
+            DialError::NotATime => msg!("dial-error-time"),
+            DialError::NotAPercentage | DialError::OutOfRange(SettingsError::Chance) => {
+                msg!("dial-error-percentage")
+            }
+            DialError::NotACount
+            | DialError::OutOfRange(SettingsError::SnapshotCount | SettingsError::Nodes(_)) => {
+                msg!("dial-error-count")
+            }
+            DialError::NotARate => msg!("dial-error-rate"),
+            DialError::OutOfRange(SettingsError::Heartbeat) => msg!("dial-error-heartbeat"),
+            DialError::OutOfRange(SettingsError::ElectionTimeout) => {
+                msg!("dial-error-election-timeout")
+            }
+            DialError::OutOfRange(SettingsError::Latency) => msg!("dial-error-latency"),
+        }
+    }
+}
+
 /// A setting with a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DialView {
+    /// The setting.
+    pub id: DialId,
     /// Start of the line that sets it: `set latency`.
     pub line: String,
-    /// Its name: `Latency`.
-    pub name: String,
-    /// What it means, and when a new value takes effect.
-    pub what: &'static str,
-    /// Value with its unit: `40 ms`.
+    /// Current value, as the language writes it: `40ms`.
     pub value: String,
     /// Steps of the slider, as the language writes them.
     pub steps: &'static [&'static str],
@@ -54,12 +164,19 @@ pub struct DialView {
     pub at: u32,
 }
 
+impl DialView {
+    /// Current value for display: `40 ms`.
+    pub fn value_text(&self) -> String {
+        spaced(&self.value)
+    }
+}
+
 /// One of several values of a setting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChoiceView {
-    /// What it is called.
-    pub name: &'static str,
-    /// Whether this cluster has it.
+    /// Label of the value.
+    pub name: Message,
+    /// Whether it is the current value.
     pub is_chosen: bool,
     /// The line that sets it.
     pub line: String,
@@ -70,12 +187,8 @@ pub struct ChoiceView {
 pub struct SwitchView {
     /// Name in the language.
     pub name: &'static str,
-    /// Title.
-    pub title: &'static str,
-    /// What it protects from.
-    pub what: &'static str,
-    /// Section or flag that defines it.
-    pub source: &'static str,
+    /// Title and explanation.
+    pub words: RuleWords,
     /// Whether it is on.
     pub on: bool,
     /// The line that switches it.
@@ -84,10 +197,9 @@ pub struct SwitchView {
 
 /// A dial without its value.
 struct Kind {
+    id: DialId,
     /// Name in the language.
     setting: &'static str,
-    name: &'static str,
-    what: &'static str,
     steps: &'static [&'static str],
     /// Reads the value, as the language writes it.
     value: fn(&Settings) -> String,
@@ -117,76 +229,60 @@ fn time(of: fn(&Settings) -> Micros, settings: &Settings) -> String {
 /// Every setting with a value.
 const DIALS: [Kind; 9] = [
     Kind {
+        id: DialId::Latency,
         setting: "latency",
-        name: "Latency",
-        what: "One-way delay between two nodes. Applies now to all links, even those with their \
-            own latency. Messages already in flight aren’t affected.",
         steps: &TIMES,
         value: |settings| time(|settings| settings.latency, settings),
     },
     Kind {
+        id: DialId::Jitter,
         setting: "jitter",
-        name: "Jitter",
-        what: "Maximum random extra delay of a message. Applies to every link now.",
         steps: &TIMES,
         value: |settings| time(|settings| settings.jitter, settings),
     },
     Kind {
+        id: DialId::Loss,
         setting: "loss",
-        name: "Loss",
-        what: "Messages that get lost, by chance. On every link at once.",
         steps: &SHARES,
         value: |settings| percentage_text(Ppm(settings.loss_ppm)),
     },
     Kind {
+        id: DialId::Heartbeat,
         setting: "heartbeat",
-        name: "Heartbeat",
-        what: "How often the leader sends a heartbeat, and how often each clock ticks. Takes \
-            effect at each node’s next tick.",
         steps: &HEARTBEATS,
         value: |settings| time(|settings| settings.heartbeat, settings),
     },
     Kind {
+        id: DialId::ElectionTimeout,
         setting: "election-timeout",
-        name: "Election timeout",
-        what: "How long a follower waits to hear from the leader before it starts an election. \
-            Each wait is random: from this value up to twice that, in whole heartbeats. Takes \
-            effect now and resets running timers.",
         steps: &TIMEOUTS,
         value: |settings| time(|settings| settings.election_timeout, settings),
     },
     Kind {
+        id: DialId::SyncLatency,
         setting: "sync-latency",
-        name: "Disk sync",
-        what: "How long a disk takes to make a write durable. Takes effect with the next write.",
         steps: &TIMES,
         value: |settings| time(|settings| settings.sync_latency, settings),
     },
     Kind {
+        id: DialId::ClientLatency,
         setting: "client-latency",
-        name: "Client latency",
-        what: "One-way delay between a client and a node. Takes effect with the next message.",
         steps: &TIMES,
         value: |settings| time(|settings| settings.client_latency, settings),
     },
     Kind {
+        id: DialId::SnapshotCount,
         setting: "snapshot-count",
-        name: "Snapshot count",
-        what: "Entries applied between snapshots. Takes effect when the node restarts.",
         steps: &COUNTS,
         value: |settings| settings.snapshot_count.to_string(),
     },
     Kind {
+        id: DialId::Quota,
         setting: "quota-backend-bytes",
-        name: "Quota",
-        what: "Maximum size of a node’s store, in bytes. Above it, the node raises an alarm, and \
-            puts fail until you disarm the alarm. Takes effect now.",
         steps: &QUOTAS,
         value: |settings| settings.quota_bytes.to_string(),
     },
 ];
-
-const CLOCK: &str = "Clock speed compared with real time. Takes effect now.";
 
 /// Lists all settings of a cluster.
 pub(crate) fn settings(cluster: &Cluster) -> SettingsView {
@@ -197,7 +293,7 @@ pub(crate) fn settings(cluster: &Cluster) -> SettingsView {
         switches: switches(settings),
         rules: rules(settings),
         advice: advise(cluster),
-        outlook: until_next_leader(cluster),
+        failover: failover(cluster),
         releases: releases(settings),
         certificates: certificates(settings),
         reset: reset(cluster),
@@ -208,27 +304,14 @@ pub(crate) fn settings(cluster: &Cluster) -> SettingsView {
 fn dial(kind: &Kind, settings: &Settings) -> DialView {
     let line = format!("set {}", kind.setting);
     let value = (kind.value)(settings);
-    DialView {
-        at: step(&line, kind.steps, &value),
-        line,
-        name: kind.name.to_owned(),
-        what: kind.what,
-        value: spaced(&value),
-        steps: kind.steps,
-    }
+    DialView { id: kind.id, at: step(&line, kind.steps, &value), line, value, steps: kind.steps }
 }
 
 fn clock(node: &sim::Node) -> DialView {
     let line = format!("clock {}", node.id());
     let value = rate_text(Ppm(node.clock_rate_ppm()));
-    DialView {
-        at: step(&line, &RATES, &value),
-        line,
-        name: format!("Clock of {}", node.id()),
-        what: CLOCK,
-        value: spaced(&value),
-        steps: &RATES,
-    }
+    let id = DialId::Clock(node.id());
+    DialView { id, at: step(&line, &RATES, &value), line, value, steps: &RATES }
 }
 
 /// Value that a line sets, in the smallest unit.
@@ -264,8 +347,9 @@ fn step(line: &str, steps: &[&str], value: &str) -> u32 {
 
 fn releases(settings: &Settings) -> Vec<ChoiceView> {
     let view = |release: &Release| {
-        let name = release.ways().version;
-        let line = format!("set etcd {name}");
+        let version = release.ways().version;
+        let (name, line) =
+            (msg!("settings-release-version", version), format!("set etcd {version}"));
         ChoiceView { name, is_chosen: *release == settings.etcd, line }
     };
     Release::ALL.iter().rev().map(view).collect()
@@ -274,9 +358,9 @@ fn releases(settings: &Settings) -> Vec<ChoiceView> {
 fn certificates(settings: &Settings) -> Vec<ChoiceView> {
     let view = |certificates: Certificates| {
         let name = match certificates {
-            Certificates::Off => "not needed",
-            Certificates::On => "needed",
-            Certificates::Expired => "needed, and all expired",
+            Certificates::Off => msg!("settings-certificates-off"),
+            Certificates::On => msg!("settings-certificates-on"),
+            Certificates::Expired => msg!("settings-certificates-expired"),
         };
         let line = format!("set certificates {}", certificates.name());
         ChoiceView { name, is_chosen: certificates == settings.certificates, line }
@@ -285,22 +369,16 @@ fn certificates(settings: &Settings) -> Vec<ChoiceView> {
 }
 
 fn switches(settings: &Settings) -> Vec<SwitchView> {
-    let switch = |name, title, what, source, on: bool| {
+    let switch = |name, words, on: bool| {
         let line = format!("set {name} {}", if on { "off" } else { "on" });
-        SwitchView { name, title, what, source, on, line }
+        SwitchView { name, words, on, line }
     };
-    let [pre_vote, check_quorum] = [Rule::PreVote, Rule::CheckQuorum].map(rules::words);
-    let of =
-        |words: RuleWords, name, on| switch(name, words.title, words.protects, words.source, on);
     vec![
-        of(pre_vote, "pre-vote", settings.pre_vote),
-        of(check_quorum, "check-quorum", settings.check_quorum),
+        switch("pre-vote", rules::words(Rule::PreVote), settings.pre_vote),
+        switch("check-quorum", rules::words(Rule::CheckQuorum), settings.check_quorum),
         switch(
             "strict-reconfig-check",
-            "Refuse risky member changes",
-            "Without it, members can be added while others are down, and the cluster may lose its \
-             quorum.",
-            "etcd --strict-reconfig-check",
+            rules::strict_reconfig_check(),
             settings.strict_reconfig_check,
         ),
     ]
@@ -309,10 +387,9 @@ fn switches(settings: &Settings) -> Vec<SwitchView> {
 /// Rules that only `disable` and `enable` change.
 fn rules(settings: &Settings) -> Vec<SwitchView> {
     let rule = |rule: Rule| {
-        let RuleWords { title, protects, source } = rules::words(rule);
         let (on, name) = (settings.rules.on(rule), rule.name());
         let line = format!("{} {name}", if on { "disable" } else { "enable" });
-        SwitchView { name, title, what: protects, source, on, line }
+        SwitchView { name, words: rules::words(rule), on, line }
     };
     let is_setting = |rule: &Rule| matches!(rule, Rule::PreVote | Rule::CheckQuorum);
     Rule::ALL.into_iter().filter(|rule| !is_setting(rule)).map(rule).collect()
@@ -326,7 +403,7 @@ fn reset(cluster: &Cluster) -> String {
     // The election timeout must be at least two heartbeats, so the one that grows is set first.
     let grows = settings.election_timeout < first.election_timeout;
     let mut kinds: Vec<&Kind> = DIALS.iter().collect();
-    if grows && let Some(place) = kinds.iter().position(|it| it.setting == "election-timeout") {
+    if grows && let Some(place) = kinds.iter().position(|it| it.id == DialId::ElectionTimeout) {
         let timeout = kinds.remove(place);
         kinds.insert(0, timeout);
     }
@@ -350,18 +427,17 @@ impl SettingsView {
     /// Creates the line for a typed value: `40ms`, `40 ms`, or `40` in the current unit.
     ///
     /// # Errors
-    /// Error message for an invalid value.
-    pub fn line(&self, dial: &DialView, typed: &str) -> Result<String, String> {
+    /// The reason why the value is invalid.
+    pub fn line(&self, dial: &DialView, typed: &str) -> Result<String, DialError> {
         let mut value: String = typed.split_whitespace().collect();
         value = value.replace('×', "x").replace('µ', "u").replace(',', ".");
-        let is_number = value.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-        if is_number && !value.is_empty() {
-            let unit: String = dial.value.chars().skip_while(|it| !it.is_whitespace()).collect();
-            value.push_str(&unit.trim().replace('×', "x").replace('µ', "u"));
+        let is_numeric = |letter: char| letter.is_ascii_digit() || letter == '.';
+        if !value.is_empty() && value.chars().all(is_numeric) {
+            value.push_str(dial.value.trim_start_matches(is_numeric));
         }
         let line = format!("{} {value}", dial.line);
-        let parsed = parse_line(&line).map_err(|error| error.message)?;
-        self.possible(&parsed.command).map_err(|error| error.to_string())?;
+        let parsed = parse_line(&line).map_err(|_| dial.id.syntax_error())?;
+        self.possible(&parsed.command).map_err(DialError::OutOfRange)?;
         Ok(parsed.to_string())
     }
 
@@ -384,9 +460,9 @@ mod tests {
         Session::new(opening).expect("a good script").views().settings()
     }
 
-    fn dial<'a>(view: &'a SettingsView, name: &str) -> &'a DialView {
-        let found = view.dials.iter().chain(&view.clocks).find(|dial| dial.name == name);
-        found.expect("a dial of that name")
+    fn dial(view: &SettingsView, id: DialId) -> &DialView {
+        let found = view.dials.iter().chain(&view.clocks).find(|dial| dial.id == id);
+        found.expect("every setting has a dial")
     }
 
     #[test]
@@ -401,7 +477,9 @@ mod tests {
             let chosen = view.releases.iter().find(|it| it.is_chosen);
             let certificates = view.certificates.iter().find(|it| it.is_chosen);
             match view.dials.iter().find(|dial| dial.line == line) {
-                None if name == "etcd" => assert_eq!(chosen.map(|it| it.name), Some(first)),
+                None if name == "etcd" => {
+                    assert_eq!(chosen.map(|it| it.name.to_string()).as_deref(), Some(first));
+                }
                 None if name == "certificates" => {
                     let line = format!("{line} {first}");
                     assert_eq!(certificates.map(|it| &it.line), Some(&line));
@@ -427,33 +505,27 @@ mod tests {
     #[test]
     fn accepts_typed_values_with_spaces_and_without_units() {
         let view = view("set latency 40ms");
-        let check = |name: &str, typed: &str, line: Result<&str, &str>| {
-            let found = view.line(dial(&view, name), typed);
-            let found = found.as_deref().map_err(String::as_str);
-            assert_eq!(found, line, "{name} {typed}");
+        let check = |id: DialId, typed: &str, line: Result<&str, DialError>| {
+            let found = view.line(dial(&view, id), typed);
+            assert_eq!(found, line.map(str::to_owned), "{id:?} {typed}");
         };
-        assert_eq!(dial(&view, "Latency").value, "40 ms");
-        assert_eq!(dial(&view, "Latency").steps[dial(&view, "Latency").at as usize], "40ms");
-        check("Latency", "60", Ok("set latency 60ms"));
-        check("Latency", " 1.5 s ", Ok("set latency 1.5s"));
-        check("Loss", "5", Ok("set loss 5%"));
-        check("Clock of n2", "1.2 ×", Ok("clock n2 1.2x"));
-        check("Snapshot count", "50", Ok("set snapshot-count 50"));
-        check("Latency", "soon", Err("expected a time such as 100ms, 1.5s or 2m, not `soon`"));
-        check("Latency", "", Err("expected a time such as 100ms or 1.5s"));
-        check(
-            "Latency",
-            "40ms\ncrash n1",
-            Err("expected a time such as 100ms, 1.5s or 2m, not `40mscrashn1`"),
-        );
-        check("Loss", "120 %", Err("`120%` is more than 100%"));
-        check("Heartbeat", "800ms", Err("the election timeout must be from two heartbeats to 1 h"));
-        check(
-            "Election timeout",
-            "100ms",
-            Err("the election timeout must be from two heartbeats to 1 h"),
-        );
-        check("Clock of n2", "20", Err("a clock runs at 0.1x to 10x, not at `20x`"));
+        let (latency, clock) = (dial(&view, DialId::Latency), DialId::Clock(NodeId(2)));
+        assert_eq!(latency.value_text(), "40 ms");
+        assert_eq!(latency.steps[latency.at as usize], "40ms");
+        check(DialId::Latency, "60", Ok("set latency 60ms"));
+        check(DialId::Latency, " 1.5 s ", Ok("set latency 1.5s"));
+        check(DialId::Loss, "5", Ok("set loss 5%"));
+        check(clock, "1.2 ×", Ok("clock n2 1.2x"));
+        check(DialId::SnapshotCount, "50", Ok("set snapshot-count 50"));
+        for typed in ["soon", "", "40ms\ncrash n1"] {
+            check(DialId::Latency, typed, Err(DialError::NotATime));
+        }
+        check(DialId::Loss, "120 %", Err(DialError::NotAPercentage));
+        check(DialId::Quota, "1.5", Err(DialError::NotACount));
+        let too_short = DialError::OutOfRange(SettingsError::ElectionTimeout);
+        check(DialId::Heartbeat, "800ms", Err(too_short.clone()));
+        check(DialId::ElectionTimeout, "100ms", Err(too_short));
+        check(clock, "20", Err(DialError::NotARate));
     }
 
     #[test]

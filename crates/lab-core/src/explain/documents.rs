@@ -2,8 +2,8 @@
 
 /// Formats a value that looks like JSON; `None` if it is not an object or array.
 ///
-/// Only brackets, commas, colons and strings are looked at: what stands between them is left as it
-/// is, so that nothing of a value is ever changed but space between its words.
+/// Only brackets, commas, colons and strings are parsed. Everything else is copied, so formatting
+/// changes nothing but white space.
 pub fn document(value: &str) -> Option<String> {
     let value = value.trim();
     if !value.starts_with(['{', '[']) {

@@ -1,5 +1,8 @@
 //! Logs of all nodes side by side, one window of indexes at a time.
 
+use std::fmt;
+
+use catalogue::{Message, msg};
 use sim::member::kv_core::{Bytes, RequestOp, TxnRequest};
 use sim::member::raft_core::{Data, Entry, Index, Payload, RoleKind};
 use sim::member::{Command, MemberChange, Proposal, Seat};
@@ -7,10 +10,40 @@ use sim::{Cluster, Node};
 
 use crate::explain::stage::others;
 use crate::explain::view::{LogEntryView, LogRowView, LogsView};
-use crate::explain::words::{in_words, readable};
+use crate::explain::words::readable;
 
 /// Maximum length of a key or value in the text.
 const TEXT_CHARS: usize = 60;
+
+/// Text of a label or a cell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Text {
+    /// Text that is never translated: a number, a name, a command or stored data.
+    Verbatim(String),
+    /// Words from the catalogue.
+    Words(Message),
+}
+
+impl Text {
+    pub(crate) fn verbatim(value: impl fmt::Display) -> Text {
+        Text::Verbatim(value.to_string())
+    }
+}
+
+impl From<Message> for Text {
+    fn from(message: Message) -> Text {
+        Text::Words(message)
+    }
+}
+
+impl fmt::Display for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Text::Verbatim(text) => f.write_str(text),
+            Text::Words(message) => message.fmt(f),
+        }
+    }
+}
 
 /// A window of the logs that starts at `from`, or their end.
 pub(crate) fn logs(cluster: &Cluster, from: Option<u64>, columns: u64) -> LogsView {
@@ -56,7 +89,7 @@ fn row(node: &Node, first: u64, last: u64) -> LogRowView {
             applied: entry.index <= applied,
             durable: entry.index <= durable,
             conflicts: false,
-            text: says(entry),
+            text: content(entry).to_string(),
         })
     };
     let leads = raft.is_some_and(|raft| raft.role_kind() == RoleKind::Leader);
@@ -94,68 +127,74 @@ fn mark_conflicts(rows: &mut [LogRowView]) {
     }
 }
 
-/// Content of an entry, in the words of `etcdctl`.
-pub(crate) fn says(entry: &Entry) -> String {
+/// Content of an entry, as an `etcdctl` command where there is one.
+pub(crate) fn content(entry: &Entry) -> Text {
     match &entry.payload {
-        Payload::Empty => "empty: a new leader’s first entry".to_owned(),
+        Payload::Empty => msg!("log-content-empty").into(),
         Payload::Normal(data) => proposal(data),
         Payload::Config(change) => proposal(&change.context),
     }
 }
 
-/// Only the leader's own entry has no proposal: the second half of a joint change.
-fn proposal(data: &Data) -> String {
+/// The command in an entry. Only the entry that ends a joint change has none.
+fn proposal(data: &Data) -> Text {
     match Proposal::decode(data) {
         Some(proposal) => command(&proposal.command),
-        None => "leave joint consensus".to_owned(),
+        None => msg!("log-content-leave-joint").into(),
     }
 }
 
 /// A change of the store or of the members, as a command.
-pub(crate) fn command(command: &Command) -> String {
-    match command {
-        Command::Restore(_) => "restore a backup".to_owned(),
+fn command(command: &Command) -> Text {
+    Text::Verbatim(match command {
+        Command::Restore(_) => return msg!("log-content-restore").into(),
         Command::Put(put) => format!("put {} {}", text(&put.key), text(&put.value)),
         Command::DeleteRange(range) => match &range.range_end {
             None => format!("del {}", text(&range.key)),
-            Some(end) => format!("del {} up to {}", text(&range.key), text(end)),
+            Some(end) => {
+                let (key, end) = (text(&range.key), text(end));
+                return msg!("log-content-delete-range", key, end).into();
+            }
         },
         Command::Member(change) => match change {
             MemberChange::Add(node, Seat::Voter) => format!("member add {node}"),
             MemberChange::Add(node, Seat::Learner) => format!("member add {node} --learner"),
             MemberChange::Promote(node) => format!("member promote {node}"),
             MemberChange::Remove(node) => format!("member remove {node}"),
-            MemberChange::Publish(node) => format!("{node} registers its name"),
+            MemberChange::Publish(node) => {
+                return msg!("log-content-publish", node = node.to_string()).into();
+            }
             MemberChange::Update(node) => format!("member update {node}"),
         },
-        Command::Txn(txn) => transaction(txn),
+        Command::Txn(txn) => return transaction(txn),
         Command::Compact(revision) => format!("compaction {}", revision.0),
         Command::LeaseGrant(grant) => format!("lease grant {} ({:x})", grant.ttl, grant.id.0),
         Command::LeaseRevoke(id) => format!("lease revoke {:x}", id.0),
-        Command::Alarm(node) => format!("alarm: {node} is full"),
+        Command::Alarm(node) => return msg!("log-content-alarm", node = node.to_string()).into(),
         Command::Disarm(node) => format!("alarm disarm {node}"),
         Command::Alarms => "alarm list".to_owned(),
         Command::Auth(request) => request.to_string(),
-    }
+    })
 }
 
-/// `txn 1 compare: put a 1; get b | del c`.
-fn transaction(txn: &TxnRequest) -> String {
+/// A transaction in one line: `txn 1 compare: put a 1; get b | del c`.
+fn transaction(txn: &TxnRequest) -> Text {
     let branch = |ops: &[RequestOp]| {
-        let ops: Vec<String> = ops.iter().map(operation).collect();
+        let ops: Vec<String> = ops.iter().map(|op| operation(op).to_string()).collect();
         ops.join("; ")
     };
-    let (success, failure) = (branch(&txn.success), branch(&txn.failure));
-    let otherwise = if failure.is_empty() { String::new() } else { [" | ", &failure].concat() };
-    let compares = in_words(txn.compare.len() as u64, "compare");
-    format!("txn {compares}: {success}{otherwise}")
+    let mut operations = branch(&txn.success);
+    if !txn.failure.is_empty() {
+        operations = format!("{operations} | {}", branch(&txn.failure));
+    }
+    msg!("log-content-txn", compares = txn.compare.len(), operations).into()
 }
 
-fn operation(op: &RequestOp) -> String {
+fn operation(op: &RequestOp) -> Text {
     match op {
         RequestOp::Put(put) => command(&Command::Put(put.clone())),
         RequestOp::DeleteRange(range) => command(&Command::DeleteRange(range.clone())),
-        RequestOp::Range(range) => ["get ", &text(&range.key)].concat(),
+        RequestOp::Range(range) => Text::Verbatim(["get ", &text(&range.key)].concat()),
         RequestOp::Txn(txn) => transaction(txn),
     }
 }

@@ -1,127 +1,110 @@
 //! Explains the rules of Raft, for the panel that switches them and for the warning that one is
 //! off. `raft_core::Rule` says how each is enforced.
 
+use catalogue::{Message, msg};
 use sim::member::raft_core::Rule;
 
 /// Explanation of a rule.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RuleWords {
     /// Title, short enough for a switch.
-    pub title: &'static str,
-    /// What happens without it.
-    pub protects: &'static str,
-    /// Section of the paper that defines it.
-    pub source: &'static str,
+    pub title: Message,
+    /// What can go wrong without the rule.
+    pub risk: Message,
+    /// Section or flag that defines the rule.
+    pub source: Message,
 }
 
 /// Explains a rule.
 pub fn words(rule: Rule) -> RuleWords {
-    let (title, protects, source) = match rule {
-        Rule::PersistVote => (
-            "Keep the vote on disk",
-            "Without it, a restarted server can vote twice in a term, which can then have two \
-             leaders.",
-            "Raft §5.2",
-        ),
-        Rule::PersistTerm => (
-            "Keep the term on disk",
-            "Without it, a server that restarts forgets the current term and can vote again in an \
-             old one.",
-            "Raft §5.1",
-        ),
-        Rule::OneVoteATerm => (
-            "One vote per term",
-            "Without it, every candidate gets every vote: two can lead the same term.",
-            "Raft §5.2",
-        ),
-        Rule::UpToDateCheck => (
-            "Vote only for up-to-date logs",
-            "Without it, a server that lacks committed entries can lead, and they are lost.",
-            "Raft §5.4.1",
-        ),
-        Rule::StepDown => (
-            "Step down on a higher term",
-            "Without it, a leader that was replaced keeps leading alongside its successor.",
-            "Raft §5.1",
-        ),
+    let paper = |section: &str| msg!("rule-source-paper", section);
+    let thesis = |section: &str| msg!("rule-source-thesis", section);
+    let (title, risk, source) = match rule {
+        Rule::PersistVote => {
+            (msg!("rule-persist-vote"), msg!("rule-persist-vote-risk"), paper("§5.2"))
+        }
+        Rule::PersistTerm => {
+            (msg!("rule-persist-term"), msg!("rule-persist-term-risk"), paper("§5.1"))
+        }
+        Rule::OneVoteATerm => {
+            (msg!("rule-one-vote-a-term"), msg!("rule-one-vote-a-term-risk"), paper("§5.2"))
+        }
+        Rule::UpToDateCheck => {
+            (msg!("rule-up-to-date-check"), msg!("rule-up-to-date-check-risk"), paper("§5.4.1"))
+        }
+        Rule::StepDown => (msg!("rule-step-down"), msg!("rule-step-down-risk"), paper("§5.1")),
         Rule::NewTermOnCandidacy => (
-            "A new term for each election",
-            "Without it, servers that have voted cannot vote again, or a term gets a second leader.",
-            "Raft §5.2",
+            msg!("rule-new-term-on-candidacy"),
+            msg!("rule-new-term-on-candidacy-risk"),
+            paper("§5.2"),
         ),
-        Rule::Majority => (
-            "A majority decides",
-            "Without it, half is enough, and two halves of a cluster can decide different things.",
-            "Raft §5.2, §5.3",
-        ),
+        Rule::Majority => (msg!("rule-majority"), msg!("rule-majority-risk"), paper("§5.2, §5.3")),
         Rule::LogConsistencyCheck => (
-            "Append only where the logs agree",
-            "Without it, logs can have gaps, and two logs can differ before an entry they share.",
-            "Raft §5.3",
+            msg!("rule-log-consistency-check"),
+            msg!("rule-log-consistency-check-risk"),
+            paper("§5.3"),
         ),
-        Rule::OwnTermCommit => (
-            "Count copies only for entries from the current term",
-            "Without it, an old entry counts as committed and can still be overwritten (Figure 8).",
-            "Raft §5.4.2",
-        ),
+        Rule::OwnTermCommit => {
+            (msg!("rule-own-term-commit"), msg!("rule-own-term-commit-risk"), paper("§5.4.2"))
+        }
         Rule::TruncateOnConflictOnly => (
-            "Delete entries only where they conflict",
-            "Without it, a late message can delete entries that were already acknowledged.",
-            "Raft §5.3",
+            msg!("rule-truncate-on-conflict-only"),
+            msg!("rule-truncate-on-conflict-only-risk"),
+            paper("§5.3"),
         ),
         Rule::NeverMoveCommitBack => (
-            "The commit index only grows",
-            "Without it, a late message makes a server forget which entries are committed.",
-            "Raft Figure 2",
+            msg!("rule-never-move-commit-back"),
+            msg!("rule-never-move-commit-back-risk"),
+            msg!("rule-source-figure", figure = 2),
         ),
         Rule::ConfirmLeadershipBeforeRead => (
-            "Confirm leadership before a read",
-            "Without it, a leader that doesn’t know it was replaced answers with old values.",
-            "Raft §8",
+            msg!("rule-confirm-leadership-before-read"),
+            msg!("rule-confirm-leadership-before-read-risk"),
+            paper("§8"),
         ),
         Rule::OwnTermCommitBeforeRead => (
-            "Commit an entry from the current term before a read",
-            "Without it, a new leader answers before it knows which entries are committed.",
-            "Raft §8",
+            msg!("rule-own-term-commit-before-read"),
+            msg!("rule-own-term-commit-before-read-risk"),
+            paper("§8"),
         ),
         Rule::OneMembershipChangeAtATime => (
-            "One member change at a time",
-            "Without it, changes overlap, and two majorities that share no member can decide \
-             different things.",
-            "Raft §6",
+            msg!("rule-one-membership-change-at-a-time"),
+            msg!("rule-one-membership-change-at-a-time-risk"),
+            paper("§6"),
         ),
         Rule::OwnTermCommitBeforeMembershipChange => (
-            "Commit an entry from the current term before a member change",
-            "Without it, changes from two terms can lead to two majorities that share no member.",
-            "thesis §4.1, as corrected",
+            msg!("rule-own-term-commit-before-membership-change"),
+            msg!("rule-own-term-commit-before-membership-change-risk"),
+            msg!("rule-source-thesis-corrected", section = "§4.1"),
         ),
         Rule::SyncBeforeAcknowledging => (
-            "Sync before acknowledging",
-            "Without it, a crash can undo what a server has already acknowledged.",
-            "Raft §5",
+            msg!("rule-sync-before-acknowledging"),
+            msg!("rule-sync-before-acknowledging-risk"),
+            paper("§5"),
         ),
-        Rule::CheckQuorum => (
-            "CheckQuorum: step down without a majority",
-            "Without it, a leader that is cut off never steps down, and its clients wait.",
-            "thesis §6.2",
-        ),
-        Rule::PreVote => (
-            "PreVote: ask before starting an election",
-            "Without it, a server that was cut off comes back with a high term and forces out a healthy leader.",
-            "thesis §9.6",
-        ),
-        Rule::RandomTimeouts => (
-            "Random election timeouts",
-            "Without it, servers start elections at the same moment, and the vote keeps splitting.",
-            "Raft §5.2",
-        ),
+        Rule::CheckQuorum => {
+            (msg!("rule-check-quorum"), msg!("rule-check-quorum-risk"), thesis("§6.2"))
+        }
+        Rule::PreVote => (msg!("rule-pre-vote"), msg!("rule-pre-vote-risk"), thesis("§9.6")),
+        Rule::RandomTimeouts => {
+            (msg!("rule-random-timeouts"), msg!("rule-random-timeouts-risk"), paper("§5.2"))
+        }
     };
-    RuleWords { title, protects, source }
+    RuleWords { title, risk, source }
 }
 
-/// Title of the rule that scripts call `name`; an unknown name is returned as it is.
-pub fn title(name: &str) -> &str {
-    Rule::named(name).map_or(name, |rule| words(rule).title)
+/// Explains etcd's check of member changes, which is not a rule of Raft.
+pub(crate) fn strict_reconfig_check() -> RuleWords {
+    RuleWords {
+        title: msg!("rule-strict-reconfig-check"),
+        risk: msg!("rule-strict-reconfig-check-risk"),
+        source: msg!("rule-source-flag", flag = "--strict-reconfig-check"),
+    }
+}
+
+/// Title of the rule that scripts call `name`, if there is one.
+pub fn title(name: &str) -> Option<Message> {
+    Rule::named(name).map(|rule| words(rule).title)
 }
 
 #[cfg(test)]
@@ -133,7 +116,8 @@ mod tests {
         let reference = include_str!("../../../../docs/script.md");
         let raft_core = include_str!("../../../raft-core/src/rules.rs");
         for rule in Rule::ALL {
-            let RuleWords { title, protects, source } = words(rule);
+            let RuleWords { title, risk, source } = words(rule);
+            let [title, risk, source] = [title, risk, source].map(|it| it.to_string());
             let row = reference
                 .lines()
                 .find(|line| line.starts_with(&format!("| `{}` |", rule.name())))
@@ -145,8 +129,8 @@ mod tests {
                 assert!(part.starts_with("as ") || raft_core.contains(part), "{part}");
             }
             assert!(title.chars().count() <= 64 && !title.ends_with('.'), "{title}");
-            assert!(protects.starts_with("Without it, ") && protects.ends_with('.'), "{protects}");
-            assert!(protects.len() <= 110, "{protects}");
+            assert!(risk.starts_with("Without it, ") && risk.ends_with('.'), "{risk}");
+            assert!(risk.len() <= 110, "{risk}");
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Details of one node: everything that it knows, as groups of facts and as tables. They are
-//! computed only while someone looks at them.
+//! Details of one node: its whole state, as groups of facts and as tables. They are
+//! computed only while the Node panel is open.
 //!
 //! Facts have the names that the paper and etcd use. Those that a beginner may not know have an
 //! explanation.
@@ -8,8 +8,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 
-use std::fmt;
-
+use catalogue::{Message, list, msg};
 use sim::member::kv_core::RangeRequest;
 use sim::member::raft_core::{
     Configuration, HardState, Index, NodeId, NodeSet, Raft, RoleKind, Rule,
@@ -18,8 +17,9 @@ use sim::member::{self, Member};
 use sim::{Cluster, Node, spaced, span};
 
 use self::tables::Marks;
+pub use crate::explain::logs::Text;
+use crate::explain::stage;
 use crate::explain::view::{Condition, Seat};
-use crate::explain::words::{in_words, join};
 
 /// Details of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,11 +28,11 @@ pub struct NodeDetail {
     pub id: u8,
     /// All nodes that can be inspected.
     pub nodes: Vec<u8>,
-    /// Its term, for the colour.
+    /// Current term, which selects the colour.
     pub term: u64,
     /// Summary in one line.
-    pub summary: String,
-    /// Facts.
+    pub summary: Message,
+    /// Facts, by subject.
     pub groups: Vec<Group>,
     /// Tables of followers, entries and keys.
     pub tables: Vec<Table>,
@@ -43,54 +43,72 @@ pub struct NodeDetail {
 /// A group of facts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// Title.
-    pub name: &'static str,
-    /// The facts.
+    /// Heading of the group.
+    pub name: Message,
+    /// Facts, in the order shown.
     pub facts: Vec<Fact>,
 }
 
 /// A fact about a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fact {
-    /// Its name.
-    pub name: &'static str,
-    /// Its value.
-    pub value: String,
-    /// Explanation; empty if the name is clear.
-    pub why: &'static str,
+    /// Name of the fact.
+    pub label: Label,
+    /// Current value.
+    pub value: Text,
 }
 
-/// A table.
+/// Name of a fact or a column.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Label {
+    /// The name.
+    pub name: Text,
+    /// Explanation, unless the name is clear.
+    pub why: Option<Message>,
+}
+
+/// A table of followers, entries or keys.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
-    /// Title.
-    pub name: String,
-    /// Column names, with an explanation where the name is not clear.
-    pub columns: &'static [(&'static str, &'static str)],
-    /// The rows.
+    /// Caption of the table.
+    pub name: Message,
+    /// Column headings.
+    pub columns: Vec<Label>,
+    /// Rows, in the order shown.
     pub rows: Vec<Row>,
 }
 
 /// A row of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The term it belongs to; 0 if none.
+    /// Term that selects the row's colour; 0 for no colour.
     pub term: u64,
     /// One cell per column.
-    pub cells: Vec<String>,
+    pub cells: Vec<Text>,
 }
 
-impl NodeDetail {
-    /// Starts a new group of facts.
-    fn group(&mut self, name: &'static str) {
-        self.groups.push(Group { name, facts: Vec::new() });
+impl Label {
+    fn plain(name: Message) -> Label {
+        Label { name: name.into(), why: None }
     }
 
-    /// Adds a fact to the last group.
-    fn fact(&mut self, name: &'static str, why: &'static str, value: fmt::Arguments<'_>) {
-        if let Some(group) = self.groups.last_mut() {
-            group.facts.push(Fact { name, value: fmt::format(value), why });
-        }
+    fn explained(name: Message, why: Message) -> Label {
+        Label { name: name.into(), why: Some(why) }
+    }
+
+    /// The name of a field in Raft or etcd, which is never translated.
+    fn field(name: &str, why: Message) -> Label {
+        Label { name: Text::verbatim(name), why: Some(why) }
+    }
+}
+
+impl Group {
+    fn new(name: Message) -> Group {
+        Group { name, facts: Vec::new() }
+    }
+
+    fn add(&mut self, label: Label, value: impl Into<Text>) {
+        self.facts.push(Fact { label, value: value.into() });
     }
 }
 
@@ -102,7 +120,7 @@ pub(crate) fn inspect(cluster: &Cluster, id: u8) -> Option<NodeDetail> {
         id,
         nodes: cluster.nodes().map(|node| node.id().0).collect(),
         term: stored.hard_state.term.0,
-        summary: String::new(),
+        summary: summary(cluster, node),
         groups: Vec::new(),
         tables: Vec::new(),
         log: Vec::new(),
@@ -112,24 +130,23 @@ pub(crate) fn inspect(cluster: &Cluster, id: u8) -> Option<NodeDetail> {
         applied: Index(0),
         durable: node.disk().durable_index(),
     };
-    standing(cluster, node, &mut detail);
     let Some(member) = node.member() else {
-        detail.summary = format!("{} is {}", node.id(), condition(cluster, node));
-        on_disk(cluster, node, &mut detail);
+        detail.groups = vec![standing(cluster, node), on_disk(cluster, node)];
         let held = stored.log.len() as u64;
         detail.tables.push(tables::log(&mut stored.log.iter().rev(), held, &marks));
         return Some(detail);
     };
     let raft = member.raft();
     detail.term = raft.term().0;
-    detail.summary = summary(node, member);
-    role(raft, &mut detail);
-    timers(cluster, node, raft, &mut detail);
-    log(raft, &mut detail);
-    on_disk(cluster, node, &mut detail);
-    members(raft.configuration(), raft.quorum_size(), &mut detail);
-    waiting(member, &mut detail);
-    store(member, &mut detail);
+    detail.groups = vec![
+        standing(cluster, node),
+        timers(cluster, node, raft),
+        log(raft),
+        on_disk(cluster, node),
+        members(raft.configuration(), raft.quorum_size()),
+        waiting(member),
+        store(member),
+    ];
     if raft.role_kind() == RoleKind::Leader {
         detail.tables.push(tables::progress(raft));
     }
@@ -140,250 +157,247 @@ pub(crate) fn inspect(cluster: &Cluster, id: u8) -> Option<NodeDetail> {
     Some(detail)
 }
 
-fn summary(node: &Node, member: &Member) -> String {
-    let raft = member.raft();
-    let (id, term) = (node.id(), raft.term());
-    let paused = if node.is_running() { "" } else { " (paused)" };
-    let does = match raft.role_kind() {
-        RoleKind::Leader => "leads term",
-        RoleKind::Follower => match raft.leader() {
-            Some(leader) => return format!("{id} follows {leader} in term {term}{paused}"),
-            None => "waits for a leader in term",
-        },
-        RoleKind::PreCandidate => {
-            return format!("{id} asks whether it could win term {}{paused}", term.0 + 1);
-        }
-        RoleKind::Candidate => "asks for votes in term",
-    };
-    format!("{id} {does} {term}{paused}")
-}
-
-fn condition(cluster: &Cluster, node: &Node) -> &'static str {
-    match crate::explain::stage::condition(cluster, node) {
-        Condition::Running => "running",
-        Condition::Paused => "paused",
-        Condition::Removed => "removed",
-        Condition::Unstarted => "not started",
-        Condition::Destroyed => "destroyed",
-        Condition::Crashed => "down",
-    }
-}
-
-/// Facts about the process and its membership.
-fn standing(cluster: &Cluster, node: &Node, detail: &mut NodeDetail) {
-    let seat = match crate::explain::stage::seat(cluster, node) {
-        Seat::Voter => "voter",
-        Seat::Learner => "learner: has no vote",
-        Seat::None => "no member",
-    };
-    let condition = condition(cluster, node);
-    detail.group("Node");
-    match node.starts() {
-        0 => detail.fact("process", "", format_args!("{condition}")),
-        1 => detail.fact("process", "", format_args!("{condition}, started once")),
-        starts => detail.fact("process", "", format_args!("{condition}, started {starts} times")),
-    }
-    detail.fact("member", "", format_args!("{seat}"));
-    let id = member::MemberId::of(node.id()).0;
-    detail.fact("member id", "The ID that etcdctl shows.", format_args!("{id:x}"));
-}
-
-fn role(raft: &Raft, detail: &mut NodeDetail) {
-    detail.fact("role", "", format_args!("{}", raft.role_kind().name()));
-    detail.fact(
-        "term",
-        "The newest that it has heard of. Terms only grow.",
-        format_args!("{}", raft.term()),
-    );
-    let why = "Its one vote in this term.";
-    detail.fact("voted for", why, format_args!("{}", id_or(raft.vote(), "nobody yet")));
-    let why = "Whom it takes for this term's leader. It may be wrong.";
-    detail.fact("leader", why, format_args!("{}", id_or(raft.leader(), "none known")));
-    let (granted, rejected) = (raft.votes_granted(), raft.votes_rejected());
-    if !granted.is_empty() {
-        let (has, needs, names) = (granted.len(), raft.quorum_size(), names(granted));
-        detail.fact(
-            "votes",
-            "Those it has of those it needs.",
-            format_args!("{has} of {needs}: {names}"),
-        );
-    }
-    if !rejected.is_empty() {
-        detail.fact("refused by", "", format_args!("{}", names(rejected)));
-    }
-    if let Some(to) = raft.transferee() {
-        detail.fact("hands over to", "It takes no writes meanwhile.", format_args!("{to}"));
-    }
-}
-
-fn timers(cluster: &Cluster, node: &Node, raft: &Raft, detail: &mut NodeDetail) {
-    let now = cluster.now();
-    let rate = u64::from(node.clock_rate_ppm());
-    let heartbeat = cluster.settings().heartbeat.0 * 1_000_000 / rate;
-    detail.group("Timers");
-    if let Some((start, end)) = node.election_deadline(now) {
-        let why = "It stands for election when this runs out. Whoever leads sets it back.";
-        let (left, of) = (span(end.0.saturating_sub(now.0)), span(end.0 - start.0));
-        detail.fact("election timer", why, format_args!("{left} left of {of}"));
-    }
-    let next = match node.next_tick_at() {
-        Some(at) => {
-            format!("in {}, then every {}", span(at.0.saturating_sub(now.0)), span(heartbeat))
-        }
-        None => "none while it is paused".to_owned(),
-    };
-    if raft.role_kind() == RoleKind::Leader {
-        detail.fact("heartbeat", "It tells every follower that it lives.", format_args!("{next}"));
-        if raft.rules().on(Rule::CheckQuorum) {
-            let ticks = raft.config().election_ticks.saturating_sub(raft.election_elapsed());
-            let why = "If no majority was heard by then, it steps down (CheckQuorum).";
-            let ticks = in_words(ticks.into(), "tick");
-            detail.fact("quorum check", why, format_args!("in {ticks}"));
-        }
-    } else {
-        let why = "Its timers count ticks, one a heartbeat interval.";
-        detail.fact("tick", why, format_args!("{next}"));
-    }
-    let clock = spaced(&sim::rate_text(sim::Ppm(node.clock_rate_ppm())));
-    detail.fact("clock", "", format_args!("{clock} of true time"));
-}
-
-fn log(raft: &Raft, detail: &mut NodeDetail) {
-    detail.group("Log");
-    let why = "What was before is compacted.";
-    detail.fact("first index", why, format_args!("{}", raft.log().first_index()));
-    let why = "Whose log ends later, in term and index, may win its vote.";
-    match raft.last_index() {
-        Index(0) => detail.fact("last index", why, format_args!("0: empty")),
-        last => detail.fact("last index", why, format_args!("{last} of term {}", raft.last_term())),
-    }
-    let why = "Up to here it knows a majority to have it.";
-    detail.fact("commitIndex", why, format_args!("{}", raft.commit()));
-    let why = "Up to here it is in the store.";
-    detail.fact("lastApplied", why, format_args!("{}", raft.last_applied()));
-    let why = "State that stands for the entries up to there.";
-    match raft.snapshot() {
-        None => detail.fact("snapshot", why, format_args!("none")),
-        Some(snapshot) => {
-            let (index, term) = (snapshot.index, snapshot.term);
-            detail.fact("snapshot", why, format_args!("up to {index} of term {term}"));
-        }
-    }
-}
-
-/// What a crash would leave behind now.
-fn on_disk(cluster: &Cluster, node: &Node, detail: &mut NodeDetail) {
-    let (disk, now) = (node.disk(), cluster.now());
-    let stored = disk.stored();
-    detail.group("Disk");
-    let why = "What a restart finds: it must not be forgotten.";
-    let on_disk = said(&stored.hard_state);
-    let memory = node.member().map(|member| member.raft().hard_state());
-    match memory.filter(|memory| *memory != stored.hard_state) {
-        None => detail.fact("hard state", why, format_args!("{on_disk}")),
-        Some(memory) => {
-            detail.fact("hard state", why, format_args!("{on_disk}; in memory {}", said(&memory)));
-        }
-    }
-    let durable = disk.durable_index();
-    detail.fact("durable index", "A crash keeps the log up to here.", format_args!("{durable}"));
-    let Some(member) = node.member() else {
-        let index = stored.snapshot.as_ref().map_or(Index(0), |snapshot| snapshot.index);
-        return match index {
-            Index(0) => detail.fact("snapshot", "", format_args!("none")),
-            index => detail.fact("snapshot", "", format_args!("{index}")),
+fn summary(cluster: &Cluster, inspected: &Node) -> Message {
+    let node = inspected.id().to_string();
+    let Some(raft) = inspected.member().map(Member::raft) else {
+        return match stage::condition(cluster, inspected) {
+            Condition::Removed => msg!("inspect-summary-removed", node),
+            Condition::Unstarted => msg!("inspect-summary-unstarted", node),
+            Condition::Destroyed => msg!("inspect-summary-destroyed", node),
+            Condition::Crashed | Condition::Running | Condition::Paused => {
+                msg!("inspect-summary-down", node)
+            }
         };
     };
-    let last = member.raft().last_index();
-    let why = "A crash loses it, or tears it.";
-    match last.0.saturating_sub(durable.0) {
-        0 => detail.fact("not synced", why, format_args!("nothing")),
-        1 => detail.fact("not synced", why, format_args!("entry {last}")),
-        _ => detail.fact("not synced", why, format_args!("entries {}–{last}", durable.0 + 1)),
-    }
-    let writes = disk.writes_under_way();
-    match disk.next_durable_at() {
-        None => detail.fact("writes under way", "", format_args!("{writes}")),
-        Some(at) => {
-            let left = span(at.0.saturating_sub(now.0));
-            detail.fact(
-                "writes under way",
-                "",
-                format_args!("{writes}, the next is safe in {left}"),
-            );
+    let term = raft.term().0;
+    let summary = match (raft.role_kind(), raft.leader()) {
+        (RoleKind::Leader, _) => msg!("inspect-summary-leader", node, term),
+        (RoleKind::Follower, Some(leader)) => {
+            msg!("inspect-summary-follower", node, leader = leader.to_string(), term)
         }
+        (RoleKind::Follower, None) => msg!("inspect-summary-leaderless", node, term),
+        (RoleKind::PreCandidate, _) => msg!("inspect-summary-pre-candidate", node, term = term + 1),
+        (RoleKind::Candidate, _) => msg!("inspect-summary-candidate", node, term),
+    };
+    if inspected.is_running() { summary } else { msg!("inspect-summary-paused", summary) }
+}
+
+/// Facts about the process, its membership and its role.
+fn standing(cluster: &Cluster, node: &Node) -> Group {
+    let mut group = Group::new(msg!("inspect-node"));
+    let condition = match stage::condition(cluster, node) {
+        Condition::Running => msg!("inspect-process-running"),
+        Condition::Paused => msg!("condition-paused"),
+        Condition::Removed => msg!("condition-removed"),
+        Condition::Unstarted => msg!("condition-unstarted"),
+        Condition::Destroyed => msg!("condition-destroyed"),
+        Condition::Crashed => msg!("condition-down"),
+    };
+    let process = msg!("inspect-process-value", condition, starts = node.starts());
+    group.add(Label::plain(msg!("inspect-process")), process);
+    let seat = match stage::seat(cluster, node) {
+        Seat::Voter => msg!("inspect-member-voter"),
+        Seat::Learner => msg!("inspect-member-learner"),
+        Seat::None => msg!("inspect-member-none"),
+    };
+    group.add(Label::plain(msg!("inspect-member")), seat);
+    let label = Label::explained(msg!("inspect-member-id"), msg!("inspect-member-id-why"));
+    group.add(label, Text::Verbatim(format!("{:x}", member::MemberId::of(node.id()).0)));
+    if let Some(member) = node.member() {
+        role(member.raft(), &mut group);
+    }
+    group
+}
+
+fn role(raft: &Raft, group: &mut Group) {
+    let role = match raft.role_kind() {
+        RoleKind::Follower => msg!("role-follower"),
+        RoleKind::PreCandidate => msg!("inspect-role-pre-candidate"),
+        RoleKind::Candidate => msg!("role-candidate"),
+        RoleKind::Leader => msg!("role-leader"),
+    };
+    group.add(Label::plain(msg!("inspect-role")), role);
+    let label = Label::explained(msg!("inspect-term"), msg!("inspect-term-why"));
+    group.add(label, Text::verbatim(raft.term().0));
+    let label = Label::explained(msg!("inspect-vote"), msg!("inspect-vote-why"));
+    group.add(label, id_or(raft.vote(), msg!("inspect-vote-none")));
+    let label = Label::explained(msg!("inspect-leader"), msg!("inspect-leader-why"));
+    group.add(label, id_or(raft.leader(), msg!("inspect-leader-none")));
+    let (granted, rejected) = (raft.votes_granted(), raft.votes_rejected());
+    if !granted.is_empty() {
+        let (votes, quorum, nodes) = (granted.len(), raft.quorum_size(), names(granted));
+        let label = Label::explained(msg!("inspect-votes"), msg!("inspect-votes-why"));
+        group.add(label, msg!("inspect-votes-value", votes, quorum, nodes));
+    }
+    if !rejected.is_empty() {
+        group.add(Label::plain(msg!("inspect-refused")), names(rejected));
+    }
+    if let Some(to) = raft.transferee() {
+        let label = Label::explained(msg!("inspect-transfer"), msg!("inspect-transfer-why"));
+        group.add(label, Text::verbatim(to));
     }
 }
 
-fn said(state: &HardState) -> String {
-    let vote = id_or(state.vote, "nobody");
-    format!("term {}, vote {vote}, commit {}", state.term, state.commit)
+fn timers(cluster: &Cluster, node: &Node, raft: &Raft) -> Group {
+    let mut group = Group::new(msg!("inspect-timers"));
+    let now = cluster.now();
+    if let Some((start, end)) = node.election_deadline(now) {
+        let (left, total) = (span(end.0.saturating_sub(now.0)), span(end.0 - start.0));
+        let label = Label::explained(msg!("inspect-election"), msg!("inspect-election-why"));
+        group.add(label, msg!("inspect-election-value", left, total));
+    }
+    let interval = cluster.settings().heartbeat.0 * 1_000_000 / u64::from(node.clock_rate_ppm());
+    let next = match node.next_tick_at() {
+        Some(at) => {
+            let (left, interval) = (span(at.0.saturating_sub(now.0)), span(interval));
+            msg!("inspect-tick-value", left, interval)
+        }
+        None => msg!("inspect-tick-paused"),
+    };
+    if raft.role_kind() == RoleKind::Leader {
+        group.add(Label::explained(msg!("inspect-heartbeat"), msg!("inspect-heartbeat-why")), next);
+        if raft.rules().on(Rule::CheckQuorum) {
+            let ticks = raft.config().election_ticks.saturating_sub(raft.election_elapsed());
+            let label = Label::explained(msg!("inspect-check"), msg!("inspect-check-why"));
+            group.add(label, msg!("inspect-check-value", ticks));
+        }
+    } else {
+        group.add(Label::explained(msg!("inspect-tick"), msg!("inspect-tick-why")), next);
+    }
+    let rate = spaced(&sim::rate_text(sim::Ppm(node.clock_rate_ppm())));
+    group.add(Label::plain(msg!("inspect-clock")), msg!("inspect-clock-value", rate));
+    group
 }
 
-fn id_or(id: Option<NodeId>, none: &str) -> String {
-    id.map_or_else(|| none.to_owned(), |id| id.to_string())
+fn log(raft: &Raft) -> Group {
+    let mut group = Group::new(msg!("inspect-log"));
+    let label = Label::explained(msg!("inspect-first-index"), msg!("inspect-first-index-why"));
+    group.add(label, Text::verbatim(raft.log().first_index().0));
+    let label = Label::explained(msg!("inspect-last-index"), msg!("inspect-last-index-why"));
+    let (index, term) = (raft.last_index().0, raft.last_term().0);
+    group.add(label, msg!("inspect-last-index-value", index, term));
+    let label = Label::field("commitIndex", msg!("inspect-commit-index-why"));
+    group.add(label, Text::verbatim(raft.commit().0));
+    let label = Label::field("lastApplied", msg!("inspect-last-applied-why"));
+    group.add(label, Text::verbatim(raft.last_applied().0));
+    let snapshot = match raft.snapshot() {
+        None => msg!("inspect-snapshot-none"),
+        Some(it) => msg!("inspect-snapshot-value", index = it.index.0, term = it.term.0),
+    };
+    group.add(Label::explained(msg!("inspect-snapshot"), msg!("inspect-snapshot-why")), snapshot);
+    group
 }
 
-fn names(set: NodeSet) -> String {
-    join(&set.iter().collect::<Vec<NodeId>>())
+/// Facts about the state that would survive a crash now.
+fn on_disk(cluster: &Cluster, node: &Node) -> Group {
+    let mut group = Group::new(msg!("inspect-disk"));
+    let (disk, now) = (node.disk(), cluster.now());
+    let stored = disk.stored();
+    let mut state = hard_state(&stored.hard_state);
+    let memory = node.member().map(|member| member.raft().hard_state());
+    if let Some(memory) = memory.filter(|memory| *memory != stored.hard_state) {
+        state = msg!("inspect-hard-state-unsynced", disk = state, memory = hard_state(&memory));
+    }
+    group.add(Label::explained(msg!("inspect-hard-state"), msg!("inspect-hard-state-why")), state);
+    let durable = disk.durable_index().0;
+    let label = Label::explained(msg!("inspect-durable"), msg!("inspect-durable-why"));
+    group.add(label, Text::verbatim(durable));
+    let Some(member) = node.member() else {
+        let snapshot = match stored.snapshot.as_ref().map_or(0, |snapshot| snapshot.index.0) {
+            0 => msg!("inspect-snapshot-none").into(),
+            index => Text::verbatim(index),
+        };
+        group.add(Label::plain(msg!("inspect-snapshot")), snapshot);
+        return group;
+    };
+    let last = member.raft().last_index().0;
+    let count = last.saturating_sub(durable);
+    let label = Label::explained(msg!("inspect-unsynced"), msg!("inspect-unsynced-why"));
+    group.add(label, msg!("inspect-unsynced-value", count, first = durable + 1, last));
+    let count = disk.writes_under_way();
+    let writes = match disk.next_durable_at() {
+        None => Text::verbatim(count),
+        Some(at) => {
+            msg!("inspect-disk-writes-value", count, left = span(at.0.saturating_sub(now.0))).into()
+        }
+    };
+    group.add(Label::plain(msg!("inspect-disk-writes")), writes);
+    group
 }
 
-fn members(config: &Configuration, quorum: u32, detail: &mut NodeDetail) {
-    detail.group("Members");
-    let why = "As of the changes that it has applied.";
-    detail.fact("voters", why, format_args!("{}", names(config.voters)));
+fn hard_state(state: &HardState) -> Message {
+    let (term, commit) = (state.term.0, state.commit.0);
+    match state.vote {
+        Some(vote) => msg!("inspect-hard-state-value", term, vote = vote.to_string(), commit),
+        None => msg!("inspect-hard-state-no-vote", term, commit),
+    }
+}
+
+fn id_or(id: Option<NodeId>, none: Message) -> Text {
+    id.map_or(Text::Words(none), Text::verbatim)
+}
+
+fn names(set: NodeSet) -> Message {
+    if set.is_empty() {
+        return msg!("inspect-no-nodes");
+    }
+    msg!("node-list", nodes = list(set.iter().map(|id| id.to_string())))
+}
+
+fn members(config: &Configuration, quorum: u32) -> Group {
+    let mut group = Group::new(msg!("inspect-members"));
+    let label = Label::explained(msg!("inspect-voters"), msg!("inspect-voters-why"));
+    group.add(label, names(config.voters));
     if config.is_joint() {
-        let why = "Joint consensus: both halves must agree, each by majority.";
-        detail.fact("and of before", why, format_args!("{}", names(config.outgoing)));
+        let label = Label::explained(msg!("inspect-outgoing"), msg!("inspect-outgoing-why"));
+        group.add(label, names(config.outgoing));
     }
     if !config.learners.is_empty() {
-        let why = "They get the log and do not vote.";
-        detail.fact("learners", why, format_args!("{}", names(config.learners)));
+        let label = Label::explained(msg!("inspect-learners"), msg!("inspect-learners-why"));
+        group.add(label, names(config.learners));
     }
-    let why = "Counted over all voters, reachable or not.";
-    detail.fact("quorum", why, format_args!("{quorum} of {}", config.voters.len()));
+    let label = Label::explained(msg!("inspect-quorum"), msg!("inspect-quorum-why"));
+    group.add(label, msg!("inspect-quorum-value", quorum, voters = config.voters.len()));
+    group
 }
 
-fn waiting(member: &Member, detail: &mut NodeDetail) {
-    let backlog = member.backlog();
-    let raft = member.raft();
+/// Counts of the requests that wait on this node.
+fn waiting(member: &Member) -> Group {
+    let mut group = Group::new(msg!("inspect-waiting"));
+    let (backlog, raft) = (member.backlog(), member.raft());
     let leads = raft.role_kind() == RoleKind::Leader;
-    detail.group("Waiting here");
-    let why = "No leader is known to propose them to.";
-    detail.fact("writes held", why, format_args!("{}", backlog.writes_held));
-    let why = if leads { "Until they are applied here." } else { "Forwarded to the leader." };
-    detail.fact("writes proposed", why, format_args!("{}", backlog.writes_proposed));
-    let why = "They wait until the leader says from which index on.";
-    match backlog.read_index {
-        Some(index) => {
-            let asked = backlog.reads_asked;
-            detail.fact("reads", why, format_args!("{asked}, until {index} is applied"));
-        }
-        None => {
-            detail.fact("reads", why, format_args!("{}", backlog.reads_asked + backlog.reads_next));
-        }
-    }
+    let label = Label::explained(msg!("inspect-held"), msg!("inspect-held-why"));
+    group.add(label, Text::verbatim(backlog.writes_held));
+    let why =
+        if leads { msg!("inspect-proposed-leader-why") } else { msg!("inspect-proposed-why") };
+    let label = Label::explained(msg!("inspect-proposed"), why);
+    group.add(label, Text::verbatim(backlog.writes_proposed));
+    let count = backlog.reads_asked;
+    let reads = match backlog.read_index {
+        Some(index) => msg!("inspect-reads-value", count, index = index.0).into(),
+        None => Text::verbatim(count + backlog.reads_next),
+    };
+    group.add(Label::explained(msg!("inspect-reads"), msg!("inspect-reads-why")), reads);
     if leads {
         let (early, confirming) = raft.reads_waiting();
-        let why = "Its own and forwarded ones: a majority must confirm that it leads.";
-        detail.fact("reads to confirm", why, format_args!("{confirming}"));
+        let label = Label::explained(msg!("inspect-confirm"), msg!("inspect-confirm-why"));
+        group.add(label, Text::verbatim(confirming));
         if early > 0 {
-            let why = "Until an entry of its own term is committed.";
-            detail.fact("early reads", why, format_args!("{early}"));
+            let label = Label::explained(msg!("inspect-early"), msg!("inspect-early-why"));
+            group.add(label, Text::verbatim(early));
         }
     }
+    group
 }
 
-fn store(member: &Member, detail: &mut NodeDetail) {
+fn store(member: &Member) -> Group {
+    let mut group = Group::new(msg!("inspect-store"));
     let store = member.store();
-    detail.group("Store");
-    let why = "Every change of a key makes a new one.";
-    detail.fact("revision", why, format_args!("{}", store.revision().0));
-    let why = "Older revisions cannot be read any more.";
-    match store.compact_revision().0 {
-        ..=0 => detail.fact("compacted", why, format_args!("never")),
-        revision => detail.fact("compacted", why, format_args!("up to {revision}")),
-    }
+    let label = Label::explained(msg!("inspect-revision"), msg!("inspect-revision-why"));
+    group.add(label, Text::verbatim(store.revision().0));
+    let label = Label::explained(msg!("inspect-compacted"), msg!("inspect-compacted-why"));
+    group.add(label, msg!("inspect-compacted-value", revision = store.compact_revision().0.max(0)));
     let count = store.range(&RangeRequest::all().limit(1)).map_or(0, |response| response.count);
-    detail.fact("keys", "", format_args!("{count}"));
+    group.add(Label::plain(msg!("inspect-keys")), Text::verbatim(count));
+    group
 }

@@ -1,69 +1,55 @@
 //! Tables of a node's followers, entries and keys.
 
-use std::fmt::Display;
-
+use catalogue::msg;
 use sim::member::Member;
 use sim::member::kv_core::RangeRequest;
 use sim::member::raft_core::{Entry, Index, Payload, ProgressState, Raft};
 
-use super::{Row, Table};
-use crate::explain::logs::{says, text};
-use crate::explain::words::in_words;
+use super::{Label, Row, Table, Text};
+use crate::explain::logs::{content, text};
 
 /// Maximum number of log entries: the last ones are listed.
 const ENTRIES_MAX: u64 = 40;
 /// Maximum number of keys: the first ones are listed.
 const KEYS_MAX: i64 = 20;
 
-impl Table {
-    fn new(name: String, columns: &'static [(&'static str, &'static str)]) -> Table {
-        Table { name, columns, rows: Vec::new() }
-    }
-
-    /// Adds a row with a cell for each column.
-    fn row(&mut self, term: u64, cells: &[&dyn Display]) {
-        let cells = cells.iter().map(ToString::to_string).collect();
-        self.rows.push(Row { term, cells });
-    }
-}
-
 /// Progress of the followers, as a leader sees it (Raft Figure 2, etcd's tracker).
 pub(super) fn progress(raft: &Raft) -> Table {
-    let name = "Progress of its followers".to_owned();
-    let mut table = Table::new(
-        name,
-        &[
-            ("node", ""),
-            ("matchIndex", "the last entry known to be on its disk and to match the leader’s log"),
-            ("nextIndex", "a guess: the next append to it starts with this entry"),
-            (
-                "state",
-                "probe: the leader looks for the last matching entry, one append at a time; \
-                 replicate: the logs match, so the leader streams entries; snapshot: the entries \
-                 it needs were compacted, so it gets a snapshot",
-            ),
-            ("in flight", "appends not yet answered"),
-            ("heard", "since the last quorum check"),
-        ],
-    );
+    let columns = vec![
+        Label::plain(msg!("inspect-progress-node")),
+        Label::field("matchIndex", msg!("inspect-progress-match-why")),
+        Label::field("nextIndex", msg!("inspect-progress-next-why")),
+        Label::explained(msg!("inspect-progress-state"), msg!("inspect-progress-state-why")),
+        Label::explained(msg!("inspect-progress-flight"), msg!("inspect-progress-flight-why")),
+        Label::explained(msg!("inspect-progress-heard"), msg!("inspect-progress-heard-why")),
+    ];
+    let mut rows = Vec::new();
     for (id, progress) in raft.progress() {
-        let matches = progress.match_index;
-        if id == raft.id() {
-            table.row(0, &[&id, &matches, &"–", &"itself", &0, &"yes"]);
-            continue;
-        }
+        let is_leader = id == raft.id();
         let state = match progress.state {
-            ProgressState::Probe { sent: true } => "probe, waits",
-            ProgressState::Probe { sent: false } => "probe",
-            ProgressState::Replicate if progress.is_paused() => "replicate, full",
-            ProgressState::Replicate => "replicate",
-            ProgressState::Snapshot { .. } => "snapshot",
+            _ if is_leader => msg!("inspect-progress-itself"),
+            ProgressState::Probe { sent: true } => msg!("inspect-progress-probe-sent"),
+            ProgressState::Probe { sent: false } => msg!("inspect-progress-probe"),
+            ProgressState::Replicate if progress.is_paused() => msg!("inspect-progress-full"),
+            ProgressState::Replicate => msg!("inspect-progress-replicate"),
+            ProgressState::Snapshot { .. } => msg!("inspect-progress-snapshot"),
         };
-        let heard = if progress.recent_active { "yes" } else { "no" };
-        let (next, in_flight) = (progress.next_index, progress.in_flight());
-        table.row(0, &[&id, &matches, &next, &state, &in_flight, &heard]);
+        let heard = if is_leader || progress.recent_active {
+            msg!("inspect-progress-heard-yes")
+        } else {
+            msg!("inspect-progress-heard-no")
+        };
+        let cells = vec![
+            Text::verbatim(id),
+            Text::verbatim(progress.match_index.0),
+            if is_leader { Text::verbatim("–") } else { Text::verbatim(progress.next_index.0) },
+            state.into(),
+            Text::verbatim(if is_leader { 0 } else { progress.in_flight() }),
+            heard.into(),
+        ];
+        rows.push(Row { term: 0, cells });
     }
-    table
+    Table { name: msg!("inspect-progress"), columns, rows }
 }
 
 /// Positions in the log.
@@ -76,39 +62,43 @@ pub(super) struct Marks {
 /// Log entries, newest first.
 pub(super) fn log(entries: &mut dyn Iterator<Item = &Entry>, held: u64, marks: &Marks) -> Table {
     let name = match held {
-        0 => "Log: no entries held".to_owned(),
-        1..=ENTRIES_MAX => format!("Log, the newest first: {}", in_words(held, "entry")),
-        _ => format!("Log, the newest first: {ENTRIES_MAX} of {held} entries"),
+        0..=ENTRIES_MAX => msg!("inspect-entries", count = held),
+        _ => msg!("inspect-entries-cut", shown = ENTRIES_MAX, count = held),
     };
-    let mut table = Table::new(
-        name,
-        &[
-            ("index", ""),
-            ("term", "in which a leader added it"),
-            ("kind", ""),
-            ("says", ""),
-            ("state", "as far as this node knows"),
-        ],
-    );
-    for _ in 0..ENTRIES_MAX {
-        let Some(entry) = entries.next() else { break };
-        let (index, term, says) = (entry.index, entry.term, says(entry));
+    let columns = vec![
+        Label::plain(msg!("inspect-entry-index")),
+        Label::explained(msg!("inspect-entry-term"), msg!("inspect-entry-term-why")),
+        Label::plain(msg!("inspect-entry-kind")),
+        Label::plain(msg!("inspect-entry-content")),
+        Label::explained(msg!("inspect-entry-state"), msg!("inspect-entry-state-why")),
+    ];
+    let row = |entry: &Entry| {
+        let (index, term) = (entry.index, entry.term.0);
         let kind = match &entry.payload {
-            Payload::Empty => "empty",
-            Payload::Normal(_) => "write",
-            Payload::Config(_) => "members",
+            Payload::Empty => msg!("inspect-entry-empty"),
+            Payload::Normal(_) => msg!("inspect-entry-write"),
+            Payload::Config(_) => msg!("inspect-entry-members"),
         };
-        let state = if index <= marks.applied {
-            "applied"
+        let mut state = if index <= marks.applied {
+            msg!("inspect-entry-applied")
         } else if index <= marks.commit {
-            "committed"
+            msg!("inspect-entry-committed")
         } else {
-            "not committed"
+            msg!("inspect-entry-uncommitted")
         };
-        let lacks = if index > marks.durable { ", not on disk" } else { "" };
-        table.row(term.0, &[&index, &term, &kind, &says, &format!("{state}{lacks}")]);
-    }
-    table
+        if index > marks.durable {
+            state = msg!("inspect-entry-unsynced", state);
+        }
+        let cells = vec![
+            Text::verbatim(index.0),
+            Text::verbatim(term),
+            kind.into(),
+            content(entry),
+            state.into(),
+        ];
+        Row { term, cells }
+    };
+    Table { name, columns, rows: entries.take(ENTRIES_MAX as usize).map(row).collect() }
 }
 
 /// Keys of the store.
@@ -117,23 +107,19 @@ pub(super) fn keys(member: &Member) -> Table {
     let found = member.store().range(&range);
     let (count, kvs) = found.map(|found| (found.count, found.kvs)).unwrap_or_default();
     let name = match count {
-        0 => "Store: no keys".to_owned(),
-        count if count > KEYS_MAX => format!("Store: the first {KEYS_MAX} of {count} keys"),
-        count => format!("Store: {}", in_words(count.unsigned_abs(), "key")),
+        ..=KEYS_MAX => msg!("inspect-store-keys", count),
+        _ => msg!("inspect-store-keys-cut", shown = KEYS_MAX, count),
     };
-    let mut table = Table::new(
-        name,
-        &[
-            ("key", ""),
-            ("value", ""),
-            ("mod_revision", "the revision of its last change"),
-            ("version", "changes since it was created"),
-        ],
-    );
-    for kv in &kvs {
-        let (key, value) = (text(&kv.key), text(&kv.value));
-        let (revision, version) = (kv.mod_revision.0, kv.version);
-        table.row(0, &[&key, &value, &revision, &version]);
-    }
-    table
+    let columns = vec![
+        Label::plain(msg!("keys-column-key")),
+        Label::plain(msg!("keys-column-value")),
+        Label::field("mod_revision", msg!("inspect-mod-revision-why")),
+        Label::field("version", msg!("inspect-version-why")),
+    ];
+    let rows = kvs.iter().map(|kv| {
+        let (revision, version) = (kv.mod_revision.0.to_string(), kv.version.to_string());
+        let cells = [text(&kv.key), text(&kv.value), revision, version].map(Text::Verbatim);
+        Row { term: 0, cells: cells.into() }
+    });
+    Table { name, columns, rows: rows.collect() }
 }

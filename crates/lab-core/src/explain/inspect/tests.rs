@@ -1,6 +1,6 @@
 //! Inspects clusters in known states.
 
-use super::NodeDetail;
+use super::{NodeDetail, Row};
 use crate::session::{Opening, Session};
 
 fn session(nodes: u8, setup: &str) -> Session {
@@ -9,15 +9,18 @@ fn session(nodes: u8, setup: &str) -> Session {
 }
 
 /// The fact with this name in this group.
-fn fact<'a>(detail: &'a NodeDetail, group: &str, name: &str) -> &'a str {
-    let group = detail.groups.iter().find(|it| it.name == group);
-    let fact = group.and_then(|group| group.facts.iter().find(|fact| fact.name == name));
-    fact.map_or("(no such fact)", |fact| fact.value.as_str())
+fn fact(detail: &NodeDetail, group: &str, name: &str) -> String {
+    let group = detail.groups.iter().find(|it| it.name.to_string() == group).expect("a group");
+    let fact = group.facts.iter().find(|fact| fact.label.name.to_string() == name);
+    fact.expect("a fact").value.to_string()
 }
 
-fn rows(detail: &NodeDetail, table: &str) -> Vec<String> {
-    let table = detail.tables.iter().find(|it| it.name.starts_with(table)).expect("a table");
-    table.rows.iter().map(|row| row.cells.join(" | ")).collect()
+/// The rows of the table whose caption starts with `start`.
+fn rows(detail: &NodeDetail, start: &str) -> Vec<String> {
+    let table = detail.tables.iter().find(|it| it.name.to_string().starts_with(start));
+    let line =
+        |row: &Row| row.cells.iter().map(ToString::to_string).collect::<Vec<_>>().join(" | ");
+    table.expect("a table").rows.iter().map(line).collect()
 }
 
 const LED_BY_N1: &str = "until leader\ntransfer n1\nuntil leader is n1\nadvance 1s\n";
@@ -29,7 +32,7 @@ fn describes_a_leader_and_a_follower() {
     );
     let session = session(3, &script);
     let leader = session.views().inspect(1).expect("n1");
-    assert_eq!(leader.summary, "n1 leads term 2");
+    assert_eq!(leader.summary.to_string(), "n1 leads term 2");
     assert_eq!(leader.nodes, [1, 2, 3]);
     for (group, name, value) in [
         ("Node", "process", "running, started once"),
@@ -64,7 +67,7 @@ fn describes_a_leader_and_a_follower() {
         ]
     );
     assert_eq!(
-        rows(&leader, "Log, the newest first: 5 entries"),
+        rows(&leader, "Log, newest first: 5 entries"),
         [
             "5 | 2 | write | put city Oslo | applied",
             "4 | 2 | write | del name | applied",
@@ -75,9 +78,9 @@ fn describes_a_leader_and_a_follower() {
     );
     assert_eq!(rows(&leader, "Store: 1 key"), ["city | Oslo | 4 | 1"]);
     let follower = session.views().inspect(3).expect("n3");
-    assert_eq!(follower.summary, "n3 follows n1 in term 2");
+    assert_eq!(follower.summary.to_string(), "n3 follows n1 in term 2");
     assert!(fact(&follower, "Timers", "election timer").contains(" left of 1."), "{follower:?}");
-    assert!(!follower.tables.iter().any(|table| table.name.starts_with("Progress")));
+    assert!(!follower.tables.iter().any(|table| table.name.id() == "inspect-progress"));
     assert_eq!(session.views().inspect(4), None);
 }
 
@@ -90,7 +93,7 @@ fn separates_memory_from_disk() {
     let leader = session.views().inspect(1).expect("n1");
     assert_eq!(fact(&leader, "Disk", "durable index"), "2");
     assert_eq!(fact(&leader, "Disk", "not synced"), "entry 3");
-    assert!(fact(&leader, "Disk", "writes under way").starts_with("1, the next is safe in 7"));
+    assert!(fact(&leader, "Disk", "writes under way").starts_with("1, the next is done in 7"));
     assert_eq!(
         rows(&leader, "Log")[0],
         "3 | 2 | write | put name john | not committed, not on disk"
@@ -98,7 +101,7 @@ fn separates_memory_from_disk() {
     assert_eq!(fact(&leader, "Waiting here", "writes proposed"), "1");
     session.apply("crash n1").expect("a line");
     let down = session.views().inspect(1).expect("n1");
-    assert_eq!(down.summary, "n1 is down");
+    assert_eq!(down.summary.to_string(), "n1 is down");
     assert_eq!(fact(&down, "Disk", "hard state"), "term 2, vote n1, commit 2");
     assert_eq!(rows(&down, "Log").len(), 2);
     assert_eq!(down.groups.len(), 2);
@@ -135,6 +138,6 @@ fn describes_snapshots_and_member_changes() {
     assert_eq!(fact(&leader, "Members", "learners"), "n4");
     assert!(rows(&leader, "Log")[0].contains("members | member add n4 --learner"), "{leader:?}");
     let added = session.views().inspect(4).expect("n4");
-    assert_eq!(added.summary, "n4 is not started");
-    assert_eq!(fact(&added, "Node", "member"), "learner: has no vote");
+    assert_eq!(added.summary.to_string(), "n4 hasn’t been started");
+    assert_eq!(fact(&added, "Node", "member"), "learner, can’t vote");
 }

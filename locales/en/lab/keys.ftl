@@ -1,0 +1,64 @@
+### The Keys panel.
+
+## The form
+
+# Label of the list from which the reader picks the node that gets the request.
+key-form-through = Through
+key-form-any-node = any node
+key-form-any-node-named = any node ({ $node })
+# $condition is a word such as “down”.
+key-form-node-unavailable = { $node } ({ $condition })
+key-form-key = Key
+key-form-value = Value
+key-form-write = Write
+key-form-read = Read
+key-form-delete = Delete
+
+## The line under the form. $result is etcdctl’s output or one of the messages that follow.
+
+key-form-result = { $command } · { $result }
+key-form-result-through = { $command } · through { $node } · { $result }
+key-form-queued = waiting for the previous command
+key-form-running = waiting…
+key-form-no-such-key = no such key
+key-form-deleted = deleted
+key-form-failed = failed
+key-form-unknown = { $error } (it may still have succeeded)
+
+## Layouts
+
+keys-layout = How keys are shown
+keys-layout-every-node = Every node
+keys-layout-table = Table
+keys-layout-documents = Documents
+
+## In place of the keys
+
+keys-none-yet = No keys yet. Write one, and watch it reach one node after another.
+keys-none-here = No keys here.
+keys-node-down = This node is down. Its keys are still on its disk. Restart it to see them.
+keys-all-down = All nodes are down. Their keys are still on their disks. Restart a node to see them.
+
+## Tables
+
+keys-every-node = Keys on every node
+keys-every-node-caption = The first 100 keys on every node
+keys-store = { $node }’s store, revision { $revision }
+keys-column-key = key
+keys-column-value = value
+# Beside a node’s name in a narrow column.
+keys-node-revision = rev { $revision }
+keys-revisions = created at revision { $created }, changed at { $changed }, version { $version }
+keys-more =
+    { $count ->
+        [one] and { $count } more key
+       *[other] and { $count } more keys
+    }
+
+## Marks on a value that differs from what most nodes have. They must fit a narrow column.
+
+keys-mark-missing = missing
+keys-mark-only-here = only here
+keys-mark-older = older
+keys-mark-newer = newer
+keys-mark-diverged = differs
