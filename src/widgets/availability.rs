@@ -1,62 +1,61 @@
-//! For how long in a year too few nodes are up, if each is down with a given chance.
+//! The availability widget: yearly downtime for each cluster size, given how often a node is down.
 
-use widgets::availability::{Chance, Row, rows, table};
+use catalogue::t;
+use widgets::availability::{Chance, Downtime, Row, rows, table};
 
 use crate::chart::{ACCENT, Chart, Drawing, Mark, QUIET, Tick};
 use crate::dom::{El, Slider, el};
 
-/// What the slider goes through, in hundred-thousandths: 0.01 % to 50 %.
+/// The slider's values in hundred-thousandths, from 0.01 % to 50 %.
 const CHANCES: [u32; 14] =
     [10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 40_000, 50_000];
-/// Where it stands at first: 1 %.
-const AT_FIRST: usize = 6;
-/// What stands beside the axis, and how many milliseconds that is.
-const TICKS: [(f64, &str); 6] = [
-    (1.0, "1 ms"),
-    (1e3, "1 s"),
-    (6e4, "1 min"),
-    (3.6e6, "1 h"),
-    (8.64e7, "1 day"),
-    (2.592e9, "30 days"),
-];
-/// The axis' upper end: a year.
+/// Initial slider position: 1 %.
+const INITIAL: usize = 6;
+/// Top of the y-axis: a year, as the base-10 logarithm of its milliseconds.
 const TOP: f64 = 10.5;
 
-/// Makes the widget.
+/// Creates the widget.
 pub(crate) fn make() -> Option<El> {
-    let slider = std::rc::Rc::new(Slider::new("Each node is down", CHANCES.len() - 1, AT_FIRST));
-    let chart = Chart::new("Without a quorum, per year", "Nodes");
-    chart.explain(&[("accent", "odd"), ("quiet", "even numbers: one more machine, more downtime")]);
-    let whole = el("div").all([&slider.whole, &chart.whole]);
-    let at = slider.clone();
+    let slider =
+        std::rc::Rc::new(Slider::new(&t!("availability-slider"), CHANCES.len() - 1, INITIAL));
+    let chart = Chart::new(&t!("availability-y"), &t!("availability-nodes"));
+    chart.set_legend(&[
+        ("accent", t!("availability-legend-odd")),
+        ("quiet", t!("availability-legend-even")),
+    ]);
+    let root = el("div").children([&slider.root, &chart.root]);
+    let input = slider.clone();
     let draw = move || {
-        let chance = Chance(CHANCES.get(at.at()).copied().unwrap_or(1_000));
-        let words = format!("{} of the time", per_cent(chance));
-        at.say(&words);
+        let chance = Chance(CHANCES.get(input.value()).copied().unwrap_or(1_000));
+        input.set_text(&t!("availability-slider-value", share = per_cent(chance)));
         let table = table(chance);
-        let summary: Vec<String> =
-            table.iter().map(|row| format!("{}: {}", row.nodes, row.down_text)).collect();
-        chart.show(
-            drawing(&table),
-            &format!("Bars: {}", summary.join(", ")),
-            &["Nodes", "Quorum", "Tolerance", "Available", "Down per year"],
-            &rows(chance),
-        );
+        let describe = |row: &Row| {
+            t!("availability-summary", nodes = row.nodes, downtime = row.downtime.long())
+        };
+        let sentences: Vec<String> = table.iter().map(describe).collect();
+        let columns = [
+            t!("availability-nodes"),
+            t!("availability-quorum"),
+            t!("availability-tolerance"),
+            t!("availability-available"),
+            t!("availability-downtime"),
+        ];
+        chart.show(drawing(&table), &sentences.join(" "), columns, &rows(chance));
     };
     draw();
-    slider.moved(draw);
-    Some(whole)
+    slider.on_input(draw);
+    Some(root)
 }
 
-/// `0.05 %`: hundred-thousandths with the digits that there are.
+/// Formats a probability as a percentage without trailing zeros: `0.05 %`.
 fn per_cent(Chance(chance): Chance) -> String {
-    let behind = format!("{:03}", chance % 1_000);
-    let behind = behind.trim_end_matches('0');
-    let point = if behind.is_empty() { "" } else { "." };
-    format!("{}{point}{behind} %", chance / 1_000)
+    let decimals = format!("{:03}", chance % 1_000);
+    let decimals = decimals.trim_end_matches('0');
+    let point = if decimals.is_empty() { "" } else { "." };
+    format!("{}{point}{decimals} %", chance / 1_000)
 }
 
-/// Seven bars on an axis on which each step is ten times as long.
+/// One bar per cluster size, on a logarithmic axis.
 fn drawing(table: &[Row]) -> Drawing {
     let height = |ms: f64| ms.max(1.0).log10();
     let mut marks = Vec::new();
@@ -65,36 +64,25 @@ fn drawing(table: &[Row]) -> Drawing {
         let top = height(row.down_ms_a_year as f64).max(0.05);
         let ink = if row.nodes % 2 == 1 { ACCENT } else { QUIET };
         marks.push(Mark::Bar { from: (at - 0.36, 0.0), to: (at + 0.36, top), ink });
-        marks.push(Mark::Above((at, top), short(&row.down_text)));
+        marks.push(Mark::Above((at, top), row.downtime.short().to_string()));
     }
     Drawing {
-        across: (0.5, 7.5),
-        up: (0.0, TOP),
-        ticks_across: table
+        x_range: (0.5, 7.5),
+        y_range: (0.0, TOP),
+        x_ticks: table
             .iter()
             .map(|row| Tick::new(f64::from(row.nodes), row.nodes.to_string()))
             .collect(),
-        ticks_up: TICKS.iter().map(|(ms, words)| Tick::new(height(*ms), *words)).collect(),
+        y_ticks: y_labels().map(|(ms, label)| Tick::new(height(ms as f64), label)).into(),
         marks,
-        empty: "",
+        empty: String::new(),
     }
 }
 
-/// What a bar has room for.
-fn short(words: &str) -> String {
-    let units = [
-        ("less than a millisecond", "< 1 ms"),
-        (" milliseconds", " ms"),
-        (" millisecond", " ms"),
-        (" seconds", " s"),
-        (" second", " s"),
-        // Bars stand close on a phone; the axis says what the letter is.
-        (" minutes", " m"),
-        (" minute", " m"),
-        (" hours", " h"),
-        (" hour", " h"),
-        (" days", " d"),
-        (" day", " d"),
-    ];
-    units.iter().fold(words.to_owned(), |words, (long, short)| words.replace(long, short))
+/// Labels of the y-axis, each with its duration in milliseconds.
+fn y_labels() -> [(u64, String); 6] {
+    let short = |ms| (ms, Downtime::from_ms(ms).short().to_string());
+    let long = |ms| (ms, Downtime::from_ms(ms).long().to_string());
+    let minute = (60_000, t!("availability-axis-minute"));
+    [short(1), short(1_000), minute, short(3_600_000), long(86_400_000), long(30 * 86_400_000)]
 }

@@ -1,7 +1,8 @@
-//! Elements, made and changed: a thin layer over the browser's own, without a framework.
+//! A thin layer over the browser's DOM for creating and updating elements.
 
 use std::cell::Cell;
 
+use catalogue::t;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -10,7 +11,7 @@ use web_sys::{
     HtmlElement, HtmlInputElement, HtmlSelectElement, ResizeObserver, Window,
 };
 
-/// The window; there always is one where this runs.
+/// The browser window.
 pub(crate) fn window() -> Option<Window> {
     web_sys::window()
 }
@@ -30,21 +31,21 @@ impl From<HtmlElement> for El {
     }
 }
 
-/// Makes an element: its name, and attributes behind bars, `button|type=button|class=link`.
-pub(crate) fn el(what: &str) -> El {
-    let mut parts = what.split('|');
+/// Creates an element from its tag and attributes, separated by `|`: `button|type=button`.
+pub(crate) fn el(spec: &str) -> El {
+    let mut parts = spec.split('|');
     let name = parts.next().unwrap_or("div");
-    let made = document().and_then(|document| document.create_element(name).ok());
-    let made = El(made.and_then(|made| made.dyn_into().ok()));
+    let element = document().and_then(|document| document.create_element(name).ok());
+    let element = El(element.and_then(|element| element.dyn_into().ok()));
     for part in parts {
         let (name, value) = part.split_once('=').unwrap_or((part, ""));
-        made.put(name, value);
+        element.set_attribute(name, value);
     }
-    made
+    element
 }
 
-/// A name for an element that no other has.
-pub(crate) fn fresh_id() -> String {
+/// Returns a unique element ID.
+pub(crate) fn unique_id() -> String {
     thread_local!(static LAST: Cell<u32> = const { Cell::new(0) });
     let number = LAST.get() + 1;
     LAST.set(number);
@@ -52,36 +53,41 @@ pub(crate) fn fresh_id() -> String {
 }
 
 impl El {
-    /// The browser's own.
+    /// The underlying DOM element.
     pub(crate) fn raw(&self) -> Option<&HtmlElement> {
         self.0.as_ref()
     }
 
     /// Sets an attribute.
-    pub(crate) fn put(&self, name: &str, value: &str) {
+    pub(crate) fn set_attribute(&self, name: &str, value: &str) {
         if let Some(element) = &self.0 {
-            // Refused for names that are none; ours are fixed.
+            // This fails only for invalid names, and ours are constants.
             let _ = element.set_attribute(name, value);
         }
     }
 
-    /// Sets or takes away an attribute.
-    pub(crate) fn flag(&self, name: &str, on: bool) {
+    /// Adds or removes a boolean attribute.
+    pub(crate) fn toggle_attribute(&self, name: &str, on: bool) {
         match (on, &self.0) {
-            (true, _) => self.put(name, ""),
+            (true, _) => self.set_attribute(name, ""),
             (false, Some(element)) => drop(element.remove_attribute(name)),
             (false, None) => {}
         }
     }
 
-    /// The same with an attribute.
+    /// Sets an attribute and returns the element.
     pub(crate) fn set(self, name: &str, value: &str) -> El {
-        self.put(name, value);
+        self.set_attribute(name, value);
         self
     }
 
-    /// Its text from now on, unless it is that already.
-    pub(crate) fn say(&self, text: &str) {
+    /// Sets the name for screen readers and returns the element.
+    pub(crate) fn aria_label(self, label: &str) -> El {
+        self.set("aria-label", label)
+    }
+
+    /// Sets the text, unless it is unchanged.
+    pub(crate) fn set_text(&self, text: &str) {
         if let Some(element) = &self.0
             && element.text_content().as_deref() != Some(text)
         {
@@ -89,9 +95,9 @@ impl El {
         }
     }
 
-    /// The same with a text.
+    /// Sets the text and returns the element.
     pub(crate) fn text(self, text: &str) -> El {
-        self.say(text);
+        self.set_text(text);
         self
     }
 
@@ -102,42 +108,42 @@ impl El {
         }
     }
 
-    /// The same with a child more.
-    pub(crate) fn add(self, child: &El) -> El {
+    /// Appends a child and returns the element.
+    pub(crate) fn child(self, child: &El) -> El {
         self.push(child);
         self
     }
 
-    /// The same with children more.
-    pub(crate) fn all<'a>(self, children: impl IntoIterator<Item = &'a El>) -> El {
+    /// Appends children and returns the element.
+    pub(crate) fn children<'a>(self, children: impl IntoIterator<Item = &'a El>) -> El {
         for child in children {
             self.push(child);
         }
         self
     }
 
-    /// Has these children and no others.
-    pub(crate) fn only(&self, children: impl IntoIterator<Item = El>) {
-        self.say("");
+    /// Replaces all children.
+    pub(crate) fn set_children(&self, children: impl IntoIterator<Item = El>) {
+        self.set_text("");
         for child in children {
             self.push(&child);
         }
     }
 
-    /// Calls `hear` at every event of this kind.
-    pub(crate) fn on(self, event: &str, hear: impl Fn(&Event) + 'static) -> El {
+    /// Calls `handler` for each event of this type.
+    pub(crate) fn on(self, event: &str, handler: impl Fn(&Event) + 'static) -> El {
         if let Some(element) = &self.0 {
-            listen(element, event, hear);
+            listen(element, event, handler);
         }
         self
     }
 
-    /// Calls `hear` at every click.
-    pub(crate) fn click(self, hear: impl Fn() + 'static) -> El {
-        self.on("click", move |_| hear())
+    /// Calls `handler` for each click.
+    pub(crate) fn on_click(self, handler: impl Fn() + 'static) -> El {
+        self.on("click", move |_| handler())
     }
 
-    /// What stands in a field, or is chosen.
+    /// Current value of an input or a select.
     pub(crate) fn value(&self) -> String {
         let Some(element) = &self.0 else { return String::new() };
         if let Some(input) = element.dyn_ref::<HtmlInputElement>() {
@@ -147,8 +153,8 @@ impl El {
         }
     }
 
-    /// Puts something into a field, unless it stands there: the cursor would jump.
-    pub(crate) fn fill(&self, value: &str) {
+    /// Sets an input's value. An unchanged value is skipped, so that the cursor doesn't jump.
+    pub(crate) fn set_value(&self, value: &str) {
         if let Some(input) =
             self.0.as_ref().and_then(|element| element.dyn_ref::<HtmlInputElement>())
             && input.value() != value
@@ -157,54 +163,54 @@ impl El {
         }
     }
 
-    /// Whether a box is ticked.
-    pub(crate) fn ticked(&self) -> bool {
+    /// Whether a checkbox is checked.
+    pub(crate) fn is_checked(&self) -> bool {
         let input = self.0.as_ref().and_then(|element| element.dyn_ref::<HtmlInputElement>());
         input.is_some_and(HtmlInputElement::checked)
     }
 
-    /// Whether it is in the page.
-    pub(crate) fn is_here(&self) -> bool {
+    /// Whether the element is in the document.
+    pub(crate) fn is_connected(&self) -> bool {
         self.0.as_ref().is_some_and(|element| element.is_connected())
     }
 
-    /// Ends when the element, which is put into the page in this very task, leaves it again: a panel is
-    /// closed, and nothing that was made for it may stay. Until then `sized` is called whenever its
-    /// size is another.
-    pub(crate) fn stay(&self, sized: impl Fn() + 'static) -> Option<Stay> {
+    /// Tracks the element until it leaves the document, so that closing a panel removes its
+    /// listeners. Calls `on_resize` whenever its size changes. The caller must add the element to
+    /// the document before the next frame.
+    pub(crate) fn mounted(&self, on_resize: impl Fn() + 'static) -> Option<Mounted> {
         let element = self.0.clone()?;
-        let leave = AbortController::new().ok()?;
-        let stay = Stay(leave.signal());
-        // What is taken out of the page has no size any more, so its watch hears of that too; but only
-        // if it was there in a frame.
-        let begin = Closure::once_into_js(move || {
-            let (mine, end) = (element.clone(), leave.clone());
-            let hear = move |_: JsValue, watch: ResizeObserver| {
-                if mine.is_connected() {
-                    return sized();
+        let controller = AbortController::new().ok()?;
+        let mounted = Mounted(controller.signal());
+        // Removing an element changes its size, so a `ResizeObserver` reports that too, provided
+        // that the element was in the document for at least one frame.
+        let observe = Closure::once_into_js(move || {
+            let (observed, abort) = (element.clone(), controller.clone());
+            let handler = move |_: JsValue, observer: ResizeObserver| {
+                if observed.is_connected() {
+                    return on_resize();
                 }
-                watch.disconnect();
-                // Without a reason given, it would be an error whose stack holds this function.
-                end.abort_with_reason(&JsValue::NULL);
+                observer.disconnect();
+                // The default reason is an error whose stack trace would keep this closure alive.
+                abort.abort_with_reason(&JsValue::NULL);
             };
-            let hear = Closure::<dyn Fn(JsValue, ResizeObserver)>::new(hear).into_js_value();
-            match ResizeObserver::new(hear.unchecked_ref()) {
-                Ok(watch) if element.is_connected() => watch.observe(&element),
-                Ok(_) | Err(_) => leave.abort_with_reason(&JsValue::NULL),
+            let handler = Closure::<dyn Fn(JsValue, ResizeObserver)>::new(handler).into_js_value();
+            match ResizeObserver::new(handler.unchecked_ref()) {
+                Ok(observer) if element.is_connected() => observer.observe(&element),
+                Ok(_) | Err(_) => controller.abort_with_reason(&JsValue::NULL),
             }
         });
-        window()?.request_animation_frame(begin.unchecked_ref()).ok()?;
-        Some(stay)
+        window()?.request_animation_frame(observe.unchecked_ref()).ok()?;
+        Some(mounted)
     }
 }
 
-/// As long as an element is in the page: see [`El::stay`].
-pub(crate) struct Stay(AbortSignal);
+/// The time that an element spends in the document. See [`El::mounted`].
+pub(crate) struct Mounted(AbortSignal);
 
-impl Stay {
-    /// Calls `hear` at every event of this kind, as long as it lasts.
-    pub(crate) fn listen(&self, target: &EventTarget, event: &str, hear: impl Fn() + 'static) {
-        let function = Closure::<dyn Fn()>::new(hear).into_js_value();
+impl Mounted {
+    /// Calls `handler` for each event of this type, until the element leaves the document.
+    pub(crate) fn listen(&self, target: &EventTarget, event: &str, handler: impl Fn() + 'static) {
+        let function = Closure::<dyn Fn()>::new(handler).into_js_value();
         let options = AddEventListenerOptions::new();
         options.set_signal(&self.0);
         let function = function.unchecked_ref();
@@ -214,9 +220,9 @@ impl Stay {
     }
 }
 
-/// Calls `hear` at every event of this kind, as long as the page lives.
-pub(crate) fn listen(target: &EventTarget, event: &str, hear: impl Fn(&Event) + 'static) {
-    let closure = Closure::<dyn Fn(Event)>::new(move |event: Event| hear(&event));
+/// Calls `handler` for each event of this type. The listener is never removed.
+pub(crate) fn listen(target: &EventTarget, event: &str, handler: impl Fn(&Event) + 'static) {
+    let closure = Closure::<dyn Fn(Event)>::new(move |event: Event| handler(&event));
     let function: JsValue = closure.into_js_value();
     let _ = target.add_event_listener_with_callback(event, function.unchecked_ref());
 }
@@ -226,117 +232,112 @@ pub(crate) fn button(text: &str) -> El {
     el("button|type=button|class=button").text(text)
 }
 
-/// A field under its name: label and field together, and the field.
+/// Adds a label above a field. Returns the row that holds both, and the field.
 pub(crate) fn labelled(name: &str, field: El) -> (El, El) {
-    let id = fresh_id();
+    let id = unique_id();
     let field = field.set("id", &id);
     let label = el("label").set("for", &id).text(name);
-    (el("p|class=widget-field").add(&label).add(&field), field)
+    (el("p|class=widget-field").child(&label).child(&field), field)
 }
 
-/// A choice among texts, of which one is chosen.
-pub(crate) fn choice(options: &[(&str, &str)], chosen: &str) -> El {
+/// A select with these values and labels. The option with the value `chosen` is selected.
+pub(crate) fn select(options: &[(impl AsRef<str>, impl AsRef<str>)], chosen: &str) -> El {
     let select = el("select|class=field");
     for (value, text) in options {
-        let option = el("option").set("value", value).text(text);
-        option.flag("selected", *value == chosen);
+        let option = el("option").set("value", value.as_ref()).text(text.as_ref());
+        option.toggle_attribute("selected", value.as_ref() == chosen);
         select.push(&option);
     }
     select
 }
 
-/// A slider from 0 to `most`, its name, and beside that what it stands at in words.
+/// A slider with a label and its current value as text.
 pub(crate) struct Slider {
-    /// All of it.
-    pub(crate) whole: El,
+    /// The outer element.
+    pub(crate) root: El,
     input: El,
     output: El,
 }
 
 impl Slider {
-    /// A slider that stands at `at`.
-    pub(crate) fn new(name: &str, most: usize, at: usize) -> Slider {
-        let id = fresh_id();
+    /// Creates a slider from 0 to `max`.
+    pub(crate) fn new(name: &str, max: usize, value: usize) -> Slider {
+        let id = unique_id();
         let input = el("input|type=range|min=0|step=1")
             .set("id", &id)
-            .set("max", &most.to_string())
-            .set("value", &at.to_string());
+            .set("max", &max.to_string())
+            .set("value", &value.to_string());
         let output = el("output").set("for", &id);
         let label = el("label").set("for", &id).text(name);
-        let whole = el("p|class=widget-slider").all([&label, &output, &input]);
-        Slider { whole, input, output }
+        let root = el("p|class=widget-slider").children([&label, &output, &input]);
+        Slider { root, input, output }
     }
 
-    /// Where it stands.
-    pub(crate) fn at(&self) -> usize {
+    /// Current slider value.
+    pub(crate) fn value(&self) -> usize {
         self.input.value().parse().unwrap_or(0)
     }
 
-    /// Says where it stands.
-    pub(crate) fn say(&self, words: &str) {
-        self.output.say(words);
-        self.input.put("aria-valuetext", words);
+    /// Sets the text that describes the value, also for screen readers.
+    pub(crate) fn set_text(&self, text: &str) {
+        self.output.set_text(text);
+        self.input.set_attribute("aria-valuetext", text);
     }
 
-    /// Calls `hear` whenever it is moved.
-    pub(crate) fn moved(&self, hear: impl Fn() + 'static) {
-        drop(self.input.clone().on("input", move |_| hear()));
+    /// Calls `handler` whenever the slider moves.
+    pub(crate) fn on_input(&self, handler: impl Fn() + 'static) {
+        drop(self.input.clone().on("input", move |_| handler()));
     }
 }
 
-/// A table: names of its columns, and rows whose first cell names them. Columns from the second on
-/// are numbers if `numbers`.
-pub(crate) fn table<N: AsRef<str>, R: AsRef<[String]>>(
-    names: &[N],
-    rows: &[R],
-    numbers: bool,
-) -> El {
-    let class = |at: usize| if numbers && at > 0 { "right" } else { "" };
+/// A table whose first column holds the row headings. The other columns are right-aligned.
+pub(crate) fn table(names: &[String], rows: &[Vec<String>]) -> El {
+    let class = |at: usize| if at > 0 { "right" } else { "" };
     let head = el("tr");
     for (at, name) in names.iter().enumerate() {
-        head.push(&el("th|scope=col").set("class", class(at)).text(name.as_ref()));
+        head.push(&el("th|scope=col").set("class", class(at)).text(name));
     }
     let body = el("tbody");
     for row in rows {
         let line = el("tr");
-        for (at, cell) in row.as_ref().iter().enumerate() {
-            let made = if at == 0 { el("th|scope=row") } else { el("td") };
-            line.push(&made.set("class", class(at)).text(cell));
+        for (at, cell) in row.iter().enumerate() {
+            let element = if at == 0 { el("th|scope=row") } else { el("td") };
+            line.push(&element.set("class", class(at)).text(cell));
         }
         body.push(&line);
     }
-    el("table").add(&el("thead").add(&head)).add(&body)
+    el("table").child(&el("thead").child(&head)).child(&body)
 }
 
-/// A button that copies a text, which `text` tells when it is pressed, and says so.
-pub(crate) fn copier(name: &'static str, text: impl Fn() -> String + 'static) -> El {
-    let made = button(name);
-    let says = made.clone();
-    made.click(move || {
-        let (told, back) = (says.clone(), says.clone());
-        let tell = Closure::once_into_js(move |what: JsValue| {
-            let copied = what.as_string().as_deref() == Some("copied");
-            told.say(if copied { "Copied" } else { "Not allowed here" });
+/// A button that copies the result of `text` to the clipboard, and briefly shows whether it worked.
+pub(crate) fn copy_button(label: String, text: impl Fn() -> String + 'static) -> El {
+    let element = button(&label);
+    element.clone().on_click(move || {
+        let shown = element.clone();
+        let on_done = Closure::once_into_js(move |result: JsValue| {
+            let copied = result.as_string().as_deref() == Some("copied");
+            shown.set_text(&if copied { t!("widget-copied") } else { t!("widget-copy-failed") });
         });
-        share("copy", &text().into(), &tell);
-        gloo_timers::callback::Timeout::new(2_500, move || back.say(name)).forget();
+        share("copy", &text().into(), &on_done);
+        let (element, label) = (element.clone(), label.clone());
+        gloo_timers::callback::Timeout::new(2_500, move || element.set_text(&label)).forget();
     })
 }
 
-/// Saves a text as a file.
+/// Downloads a text as a file.
 pub(crate) fn save(name: &str, text: &str) {
     share("save", &name.into(), &text.into());
 }
 
-/// What `static/shared/share.js` does, by way of the boot file.
+/// Calls a function of `static/shared/share.js` through the boot script.
 fn share(function: &str, first: &JsValue, second: &JsValue) -> Option<()> {
     let lab = Reflect::get(&js_sys::global(), &"raftLab".into()).ok()?;
     let share: Function = Reflect::get(&lab, &"share".into()).ok()?.dyn_into().ok()?;
     share.call3(&lab, &function.into(), first, second).ok().map(drop)
 }
 
-/// The nearest thing that an event came from which has this attribute, and the attribute.
-pub(crate) fn came_from(event: &Event, attribute: &str) -> Option<String> {
+/// Value of an attribute on the event's target, or on its nearest ancestor that has one.
+pub(crate) fn closest_attribute(event: &Event, attribute: &str) -> Option<String> {
     let target: Element = event.target()?.dyn_into().ok()?;
     target.closest(&format!("[{attribute}]")).ok()??.get_attribute(attribute)
 }

@@ -45,9 +45,9 @@ pub(crate) fn follow(
     tell: impl Fn(&str) + 'static,
 ) -> Option<()> {
     let last = Rc::new(RefCell::new(String::new()));
-    let (tell, mine) = (Rc::new(tell), seen.clone());
+    let (tell, this) = (Rc::new(tell), seen.clone());
     let look = Rc::new(move || {
-        if !mine.is_here() {
+        if !this.is_connected() {
             return;
         }
         let (last, tell) = (last.clone(), tell.clone());
@@ -71,6 +71,6 @@ pub(crate) fn follow(
     };
     // It is not in the page yet.
     soon(0);
-    seen.stay(|| {})?.listen(&document()?.into(), NEWS, move || soon(LOOK_MS));
+    seen.mounted(|| {})?.listen(&document()?.into(), NEWS, move || soon(LOOK_MS));
     Some(())
 }

@@ -1,11 +1,11 @@
-//! What is worked with in a lesson's prose, and its charts: a program of its own beside the page's.
+//! The widgets and charts of the lessons, built as a separate WebAssembly program.
 //!
-//! The boot file loads it when the first of its places comes near, and hands it one place after the
-//! other ([`widget`]). Until then, and where it cannot be loaded, the place has what the lesson's author
-//! wrote into it. It knows nothing of Raft either: what it shows is worked out in the crates `widgets`
-//! and `lab`, and what it needs of the session beside it comes through [`live`], as text.
+//! The boot script loads it when the first widget is about to scroll into view, and calls
+//! [`widget`] for each one. Until then, or if loading fails, the page shows the author's fallback
+//! text. The crates `widgets` and `lab-core` do the calculations, and [`live`] connects to the
+//! session.
 //!
-//! A widget is made once; afterwards only what changes is written anew, so that the focus stays.
+//! Each widget is built once and then updated in place, which preserves keyboard focus.
 
 #![cfg_attr(
     not(test),
@@ -33,8 +33,8 @@ use web_sys::HtmlElement;
 
 fn main() {}
 
-/// Puts the widget of this name into its place, in the stead of what stands there. False if there is
-/// none of this name, or the browser lacks something; then the place stays as it is.
+/// Replaces the content of `place` with the named widget. Returns false and changes nothing if the
+/// name is unknown or the browser lacks a required feature.
 #[wasm_bindgen]
 pub fn widget(name: &str, place: HtmlElement) -> bool {
     let make: fn() -> Option<dom::El> = match name {
@@ -50,8 +50,8 @@ pub fn widget(name: &str, place: HtmlElement) -> bool {
         _ => return false,
     };
     match make() {
-        Some(made) => {
-            dom::El::from(place).only([made]);
+        Some(widget) => {
+            dom::El::from(place).set_children([widget]);
             true
         }
         None => false,

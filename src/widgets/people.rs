@@ -1,48 +1,50 @@
-//! Five people as a table and as documents, side by side: change one, and see what it touches in both.
+//! The people widget: five people as a table and as documents. An edit highlights what changes in
+//! each.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use catalogue::t;
 use js_sys::{Array, JSON, Object};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::HtmlTextAreaElement;
 use widgets::people::{People, Touched, Value};
 
-use crate::dom::{El, button, choice, copier, el, fresh_id, labelled};
+use crate::dom::{El, button, copy_button, el, labelled, select, unique_id};
 use crate::live;
 
-/// The widget's parts.
+/// The widget's elements and state.
 struct Panel {
     people: RefCell<People>,
     table: El,
-    /// A field for each document.
+    /// One text area per document.
     documents: Vec<El>,
-    /// What is wrong with a document, below it.
-    faults: Vec<El>,
+    /// The error message below each document.
+    errors: Vec<El>,
     lines: El,
     status: El,
     counts: El,
-    /// Cells of the table as they stand there: a row a person, in the columns' order.
+    /// The table's inputs, by person and then by column.
     cells: RefCell<Vec<Vec<El>>>,
 }
 
-/// Makes the widget.
+/// Creates the widget.
 pub(crate) fn make() -> Option<El> {
     let people = People::default();
     let mut documents = Vec::new();
-    let mut faults = Vec::new();
+    let mut errors = Vec::new();
     for person in 0..people.count() {
-        let fault = el("p|class=widget-fault").set("id", &fresh_id());
+        let error = el("p|class=widget-fault").set("id", &unique_id());
         let field = el("textarea|class=field mono|rows=3|spellcheck=false|autocapitalize=off");
-        documents.push(field.set("aria-label", people.key(person)));
-        faults.push(fault);
+        documents.push(field.aria_label(people.key(person)));
+        errors.push(error);
     }
     let panel = Rc::new(Panel {
         people: RefCell::new(people),
-        table: el("div|class=table|tabindex=0|role=region|aria-label=Five people in a table"),
+        table: el("div|class=table|tabindex=0|role=region").aria_label(&t!("people-table")),
         documents,
-        faults,
-        lines: el("pre|class=lab|tabindex=0|role=region|aria-label=Lines for etcdctl"),
+        errors,
+        lines: el("pre|class=lab|tabindex=0|role=region").aria_label(&t!("people-commands-label")),
         status: el("p|class=widget-status|role=status"),
         counts: el("p|class=hint"),
         cells: RefCell::default(),
@@ -51,78 +53,72 @@ pub(crate) fn make() -> Option<El> {
     panel.listen();
     panel.show(None);
     let list = el("div|class=widget-documents");
-    for (person, (field, fault)) in panel.documents.iter().zip(&panel.faults).enumerate() {
+    for (person, (field, error)) in panel.documents.iter().zip(&panel.errors).enumerate() {
         let key = el("p|class=mono|aria-hidden=true").text(panel.people.borrow().key(person));
-        list.push(&el("div").all([&key, field, fault]));
+        list.push(&el("div").children([&key, field, error]));
     }
-    let both = el("div|class=widget-sides").all([
-        &el("div").add(&el("h3").text("As a table")).add(&panel.table),
-        &el("div").add(&el("h3").text("As documents")).add(&list),
+    let both = el("div|class=widget-sides").children([
+        &el("div").child(&el("h3").text(&t!("people-as-table"))).child(&panel.table),
+        &el("div").child(&el("h3").text(&t!("people-as-documents"))).child(&list),
     ]);
     let again = panel.clone();
-    let reset = button("Start over").click(move || {
+    let reset = button(&t!("people-reset")).on_click(move || {
         *again.people.borrow_mut() = People::default();
         again.build_table();
         again.show(None);
     });
     let copied = panel.clone();
     let put = panel.clone();
-    let actions = el("div|class=widget-actions").all([
-        &copier("Copy the lines", move || copied.all_lines()),
-        &button("Store all five in the cluster").click(move || {
+    let actions = el("div|class=widget-actions").children([
+        &copy_button(t!("people-copy"), move || copied.all_lines()),
+        &button(&t!("people-store")).on_click(move || {
             live::act(&put.all_lines());
         }),
         &reset,
     ]);
     let lines = el("details|class=widget-lines")
-        .all([&el("summary").text("The commands that store these documents"), &panel.lines]);
-    let parts = [&panel.adder(), &panel.status, &panel.counts, &both, &lines, &actions];
-    Some(el("div").all(parts))
+        .children([&el("summary").text(&t!("people-commands")), &panel.lines]);
+    let parts = [&panel.fact_form(), &panel.status, &panel.counts, &both, &lines, &actions];
+    Some(el("div").children(parts))
 }
 
-/// What a change touched, in words.
-fn said(touched: Touched, whose: &str) -> String {
+/// Describes the effects of a change to the person with this name.
+fn describe(touched: Touched, name: &str) -> String {
     match touched {
-        Touched { documents: 0, .. } => "Nothing has changed.".to_owned(),
-        Touched { columns: 0, .. } => format!("{whose}: 1 row and 1 document changed."),
+        Touched { documents: 0, .. } => t!("people-unchanged"),
+        Touched { columns: 0, .. } => t!("people-changed", name),
         Touched { columns, empty_cells, .. } => {
-            let columns =
-                if columns == 1 { "1 column".to_owned() } else { format!("{columns} columns") };
-            format!(
-                "{whose}: the table grew by {columns}, with {empty_cells} new empty cells. Only 1 \
-                 document changed."
-            )
+            t!("people-table-grew", name, columns, cells = empty_cells)
         }
     }
 }
 
 impl Panel {
     /// The form that adds a fact about one person.
-    fn adder(self: &Rc<Panel>) -> El {
+    fn fact_form(self: &Rc<Panel>) -> El {
         let people = self.people.borrow();
         let names: Vec<(String, String)> = (0..people.count())
             .map(|person| (person.to_string(), people.cell(person, "name").to_owned()))
             .collect();
-        let names: Vec<(&str, &str)> =
-            names.iter().map(|(value, name)| (value.as_str(), name.as_str())).collect();
-        let (who_row, who) = labelled("Who", choice(&names, "4"));
+
+        let (who_row, who) = labelled(&t!("people-person"), select(&names, "4"));
         let text = |value: &str| {
             el("input|class=field|autocomplete=off|autocapitalize=off").set("value", value)
         };
-        let (what_row, what) = labelled("What", text("email"));
-        let (value_row, value) = labelled("Value", text("lily@example.org"));
-        let add = el("button|type=submit|class=button|data-kind=first").text("Add this fact");
-        let mine = self.clone();
-        el("form|class=widget-form").all([&who_row, &what_row, &value_row, &add]).on(
+        let (what_row, what) = labelled(&t!("people-field"), text("email"));
+        let (value_row, value) = labelled(&t!("people-value"), text("lily@example.org"));
+        let add = el("button|type=submit|class=button|data-kind=first").text(&t!("people-add"));
+        let this = self.clone();
+        el("form|class=widget-form").children([&who_row, &what_row, &value_row, &add]).on(
             "submit",
             move |event| {
                 event.prevent_default();
                 let person = who.value().parse().unwrap_or(0);
                 let field = what.value().trim().to_owned();
                 if field.is_empty() {
-                    return mine.status.say("A fact needs a name.");
+                    return this.status.set_text(&t!("people-field-missing"));
                 }
-                mine.change(person, |people| people.set(person, &field, &value.value()));
+                this.change(person, |people| people.set(person, &field, &value.value()));
             },
         )
     }
@@ -132,12 +128,13 @@ impl Panel {
         if touched.columns > 0 {
             self.build_table();
         }
-        let whose = self.people.borrow().cell(person, "name").to_owned();
-        self.status.say(&said(touched, if whose.is_empty() { "Somebody" } else { &whose }));
+        let people = self.people.borrow();
+        let name = Some(people.cell(person, "name")).filter(|name| !name.is_empty());
+        self.status.set_text(&describe(touched, name.unwrap_or(people.key(person))));
         self.show((touched.documents > 0).then_some((person, touched.columns > 0)));
     }
 
-    /// Writes the table anew; only where its columns are others.
+    /// Rebuilds the table. Only needed when its columns change.
     fn build_table(self: &Panel) {
         let people = self.people.borrow();
         let head = el("tr");
@@ -151,42 +148,43 @@ impl Panel {
                 let field = el("input|class=field|autocomplete=off|autocapitalize=off")
                     .set("data-cell", &person.to_string())
                     .set("data-column", column)
-                    .set("aria-label", &format!("{column} of {}", people.key(person)));
-                row.push(&el("td").add(&field));
+                    .aria_label(&t!("people-cell", column, key = people.key(person)));
+                row.push(&el("td").child(&field));
                 fields.push(field);
             }
             body.push(&row);
             cells.push(fields);
         }
-        self.table.only([el("table").add(&el("thead").add(&head)).add(&body)]);
-        // A new column comes last.
+        self.table.set_children([el("table").child(&el("thead").child(&head)).child(&body)]);
+        // Scroll to the new column, which is the last one.
         if let Some(table) = self.table.raw().filter(|_| !self.cells.borrow().is_empty()) {
             table.set_scroll_left(i32::MAX);
         }
         *self.cells.borrow_mut() = cells;
     }
 
-    /// Cells are heard through the table, which stays; documents each by itself.
+    /// Listens for edits. Cells are rebuilt, so their listener is on the table's container.
     fn listen(self: &Rc<Panel>) {
-        let mine = self.clone();
+        let this = self.clone();
         drop(self.table.clone().on("change", move |event| {
-            let cell = crate::dom::came_from(event, "data-cell").and_then(|cell| cell.parse().ok());
-            let column = crate::dom::came_from(event, "data-column");
+            let cell = crate::dom::closest_attribute(event, "data-cell")
+                .and_then(|cell| cell.parse().ok());
+            let column = crate::dom::closest_attribute(event, "data-column");
             let (Some(person), Some(column)) = (cell, column) else { return };
-            let place = mine.people.borrow().columns().iter().position(|name| *name == column);
+            let place = this.people.borrow().columns().iter().position(|name| *name == column);
             let value = place.and_then(|place| {
-                mine.cells.borrow().get::<usize>(person)?.get(place).map(El::value)
+                this.cells.borrow().get::<usize>(person)?.get(place).map(El::value)
             });
-            mine.change(person, |people| people.set(person, &column, &value.unwrap_or_default()));
+            this.change(person, |people| people.set(person, &column, &value.unwrap_or_default()));
         }));
         for (person, field) in self.documents.iter().enumerate() {
-            let mine = self.clone();
-            drop(field.clone().on("change", move |_| mine.document_changed(person)));
+            let this = self.clone();
+            drop(field.clone().on("change", move |_| this.document_changed(person)));
         }
     }
 
     fn document_changed(&self, person: usize) {
-        let (Some(field), Some(fault)) = (self.documents.get(person), self.faults.get(person))
+        let (Some(field), Some(error)) = (self.documents.get(person), self.errors.get(person))
         else {
             return;
         };
@@ -195,26 +193,24 @@ impl Panel {
             .and_then(|raw| raw.dyn_ref::<HtmlTextAreaElement>().map(|area| area.value()));
         match fields(&text.unwrap_or_default()) {
             Some(fields) => {
-                fault.say("");
+                error.set_text("");
                 self.change(person, |people| people.replace(person, fields));
             }
-            None => fault.say(
-                "This isn’t valid JSON, or it has nested parts. etcd would store it anyway, but the table \
-                 can’t show it.",
-            ),
+            None => error.set_text(&t!("people-invalid-json")),
         }
     }
 
-    /// Shows everything as it is now, and marks what was touched: one person, and maybe every row.
+    /// Updates the table and the documents. `touched` has the person to highlight, and whether
+    /// every row changed.
     fn show(&self, touched: Option<(usize, bool)>) {
         let people = self.people.borrow();
         for (person, cells) in self.cells.borrow().iter().enumerate() {
             let is_touched = touched.is_some_and(|(who, all)| all || who == person);
             for (cell, column) in cells.iter().zip(people.columns()) {
                 let text = people.cell(person, column);
-                cell.fill(text);
-                cell.flag("data-empty", text.is_empty());
-                cell.flag("data-touched", is_touched);
+                cell.set_value(text);
+                cell.toggle_attribute("data-empty", text.is_empty());
+                cell.toggle_attribute("data-touched", is_touched);
             }
         }
         for (person, field) in self.documents.iter().enumerate() {
@@ -224,13 +220,12 @@ impl Panel {
             {
                 area.set_value(&text);
             }
-            field.flag("data-touched", touched.is_some_and(|(who, _)| who == person));
+            field.toggle_attribute("data-touched", touched.is_some_and(|(who, _)| who == person));
         }
         let (cells, empty) = (people.count() * people.columns().len(), people.empty_cells());
-        self.counts
-            .say(&format!("{empty} of {cells} cells are empty. No document has an empty field."));
+        self.counts.set_text(&t!("people-empty-cells", empty, cells));
         drop(people);
-        self.lines.say(&self.all_lines());
+        self.lines.set_text(&self.all_lines());
     }
 
     fn all_lines(&self) -> String {
@@ -240,7 +235,7 @@ impl Panel {
     }
 }
 
-/// The facts of a document: an object of texts and numbers.
+/// Parses a document. `None` unless it is a JSON object without nested values.
 fn fields(text: &str) -> Option<Vec<(String, Value)>> {
     let object: Object = JSON::parse(text).ok()?.dyn_into().ok()?;
     if Array::is_array(&object) {

@@ -1,8 +1,10 @@
-//! The table of quorums, and the cluster beside the prose in it: configured, not reachable.
+//! The quorum widget: a table of cluster sizes, with the state of the lab's cluster in its row.
 
 use std::rc::Rc;
 
-use crate::dom::{El, button, came_from, el};
+use catalogue::{spelled, t};
+
+use crate::dom::{El, button, closest_attribute, el};
 use crate::live;
 
 /// What is told of the live cluster: `src/app/bridge.rs` writes it.
@@ -31,28 +33,33 @@ impl Cluster {
     }
 }
 
-/// The widget's parts.
+/// The widget's elements.
 struct Panel {
     rows: Vec<El>,
     nodes: El,
     status: El,
 }
 
-/// Makes the widget.
+/// Creates the widget.
 pub(crate) fn make() -> Option<El> {
     let head = el("tr");
-    for name in ["Nodes", "Quorum", "Can lose", "Running here"] {
-        head.push(&el("th|scope=col").text(name));
+    for name in [
+        t!("quorum-table-nodes"),
+        t!("quorum-table-quorum"),
+        t!("quorum-table-tolerance"),
+        t!("quorum-table-running"),
+    ] {
+        head.push(&el("th|scope=col").text(&name));
     }
     let (body, mut rows) = (el("tbody"), Vec::new());
     for nodes in 1..=7_u8 {
         let quorum = nodes / 2 + 1;
-        let begin = el("button|type=button|class=button")
+        let start = el("button|type=button|class=button")
             .set("data-line", &format!("nodes {nodes}"))
-            .set("aria-label", &format!("Start a cluster of {nodes}"))
+            .aria_label(&t!("quorum-table-start", nodes))
             .text(&nodes.to_string());
-        let row = el("tr").all([
-            &el("th|scope=row").add(&begin),
+        let row = el("tr").children([
+            &el("th|scope=row").child(&start),
             &el("td").text(&quorum.to_string()),
             &el("td").text(&(nodes - quorum).to_string()),
             &el("td|class=widget-reach").text(""),
@@ -60,74 +67,74 @@ pub(crate) fn make() -> Option<El> {
         body.push(&row);
         rows.push(row);
     }
-    let table = el("table|class=widget-quorum").add(&el("thead").add(&head)).add(&body);
+    let table = el("table|class=widget-quorum").child(&el("thead").child(&head)).child(&body);
     let panel = Rc::new(Panel {
         rows,
-        nodes: el("div|class=widget-nodes|role=group|aria-label=Crash and restart nodes"),
-        status: el("p|class=widget-status|role=status").text("The cluster is starting."),
+        nodes: el("div|class=widget-nodes|role=group").aria_label(&t!("quorum-table-buttons")),
+        status: el("p|class=widget-status|role=status").text(&t!("quorum-table-starting")),
     });
-    let hint = el("p|class=hint").text("Choose a size to start a new cluster.");
-    let whole = el("div").all([
+    let hint = el("p|class=hint").text(&t!("quorum-table-hint"));
+    let root = el("div").children([
         &hint,
-        &el("div|class=table|tabindex=0|role=region|aria-label=Quorums").add(&table),
+        &el("div|class=table|tabindex=0|role=region")
+            .aria_label(&t!("quorum-table-label"))
+            .child(&table),
         &panel.nodes,
         &panel.status,
     ]);
-    let whole = whole.on("click", |event| {
-        if let Some(line) = came_from(event, "data-line") {
+    let root = root.on("click", |event| {
+        if let Some(line) = closest_attribute(event, "data-line") {
             live::act(&line);
             if line.starts_with("nodes ") {
                 live::act("until leader");
             }
         }
     });
-    live::follow(&whole, "cluster", move |text| {
+    live::follow(&root, "cluster", move |text| {
         if let Some(cluster) = Cluster::parse(text) {
             panel.show(&cluster);
         }
     });
-    Some(whole)
+    Some(root)
 }
 
 impl Panel {
     fn show(&self, cluster: &Cluster) {
         let reached = cluster.reachable;
-        let works = reached >= cluster.quorum;
+        let has_quorum = reached >= cluster.quorum;
         for (at, row) in self.rows.iter().enumerate() {
             let is_here = at + 1 == cluster.voters;
-            row.flag("data-here", is_here);
+            row.toggle_attribute("data-here", is_here);
             let cell = row.raw().and_then(|row| row.last_element_child());
             if let Some(cell) = cell {
-                let text = if is_here { format!("{reached} of {}", at + 1) } else { String::new() };
+                let text = if is_here {
+                    t!("quorum-table-share", reached, voters = cluster.voters)
+                } else {
+                    String::new()
+                };
                 cell.set_text_content(Some(&text));
             }
         }
         self.show_nodes(cluster);
-        let verdict = match (works, cluster.leader) {
-            (true, Some(leader)) => format!("n{leader} leads, and writes succeed"),
-            (true, None) => "enough to elect a leader".to_owned(),
-            (false, _) => "too few nodes: writes fail".to_owned(),
-        };
-        self.status.say(&format!(
-            "{reached} of {} nodes running, {} needed: {verdict}.",
-            cluster.voters, cluster.quorum
-        ));
-        self.status.put("data-level", if works { "good" } else { "bad" });
+        self.status.set_text(&status(cluster));
+        self.status.set_attribute("data-level", if has_quorum { "good" } else { "bad" });
     }
 
-    /// A button a node. They are made anew only if there are others now: who is at one stays there.
+    /// Shows one button per node. Rebuilds them only when their number changes, to preserve focus.
     fn show_nodes(&self, cluster: &Cluster) {
         let Some(host) = self.nodes.raw() else { return };
         let count = host.child_element_count() as usize;
         if count != cluster.nodes.len() {
-            self.nodes.only(cluster.nodes.iter().map(|_| button("")));
+            self.nodes.set_children(cluster.nodes.iter().map(|_| button("")));
         }
         let mut next = host.first_element_child();
         for (id, up) in &cluster.nodes {
             let Some(element) = next else { return };
+            let node = format!("n{id}");
             let verb = if *up { "crash" } else { "restart" };
-            let text = if *up { format!("Crash n{id}") } else { format!("Restart n{id}") };
-            let _ = element.set_attribute("data-line", &format!("{verb} n{id}"));
+            let text =
+                if *up { t!("quorum-table-crash", node) } else { t!("quorum-table-restart", node) };
+            let _ = element.set_attribute("data-line", &format!("{verb} {node}"));
             let _ = element.toggle_attribute_with_force("data-down", !up);
             if element.text_content().as_deref() != Some(&text) {
                 element.set_text_content(Some(&text));
@@ -135,4 +142,19 @@ impl Panel {
             next = element.next_element_sibling();
         }
     }
+}
+
+/// Says whether the cluster has a quorum, and which node is the leader.
+fn status(cluster: &Cluster) -> String {
+    let (voters, quorum, count) = (cluster.voters, cluster.quorum, cluster.reachable);
+    let (needed, available) = (spelled(quorum), spelled(count));
+    if count < quorum {
+        return t!("quorum-table-too-few-running", quorum, needed, count, available);
+    }
+    let nodes = t!("quorum-table-enough-running", count, voters, quorum);
+    let leader = match cluster.leader {
+        Some(id) => t!("quorum-table-leader", node = format!("n{id}")),
+        None => t!("quorum-table-no-leader"),
+    };
+    format!("{nodes} {leader}")
 }

@@ -1,100 +1,109 @@
-//! Charts of the session beside the prose: how long writes took, who led when, what writes came to.
+//! Charts of the running session: write latency, leaders and terms, and write outcomes.
 
+use catalogue::t;
 use lab_core::series::{Ended, Interval, Reign, Series};
+use sim::span;
 
 use crate::chart::{BAD, Chart, Drawing, GOOD, Mark, TERMS, Tick, WARN, count_ticks, time_ticks};
 use crate::dom::{El, el};
 use crate::live;
 
-/// Rows that a table of writes has at most.
+/// Maximum number of rows in the table of writes.
 const ROWS: usize = 200;
-/// Bars at most.
+/// Maximum number of bars.
 const BARS: u32 = 24;
-
-/// What will be seen, while there is nothing.
-const NO_LATENCY: &str = "No writes yet. Each one will appear as a dot; higher means slower.";
-const NO_LEADER: &str = "No leaders yet. Each will appear as a bar.";
-const NO_WRITE: &str = "No writes yet. The chart will show how they ended.";
 
 /// A chart of the session.
 struct Plot {
-    title: &'static str,
+    title: fn() -> String,
     make: fn() -> Chart,
     show: fn(&Chart, &Series),
 }
 
 const LATENCY: Plot =
-    Plot { title: "How long your writes took", make: make_latency, show: show_latency };
+    Plot { title: || t!("chart-latency-title"), make: make_latency, show: show_latency };
 const TERMS_AND_LEADERS: Plot =
-    Plot { title: "Terms and leaders", make: make_terms, show: show_terms };
-const WRITES: Plot = Plot { title: "How your writes ended", make: make_writes, show: show_writes };
+    Plot { title: || t!("chart-terms-title"), make: make_terms, show: show_terms };
+const WRITES: Plot =
+    Plot { title: || t!("chart-outcomes-title"), make: make_writes, show: show_writes };
 
-/// How long each write took.
+/// The chart of how long each write took.
 pub(crate) fn latency() -> Option<El> {
-    following(el("div"), &[LATENCY])
+    live_charts(el("div"), &[LATENCY])
 }
 
-/// Who led when, in which term.
+/// The chart of leaders and their terms.
 pub(crate) fn terms() -> Option<El> {
-    following(el("div"), &[TERMS_AND_LEADERS])
+    live_charts(el("div"), &[TERMS_AND_LEADERS])
 }
 
-/// What writes came to, over time.
+/// The chart of write outcomes over time.
 pub(crate) fn writes() -> Option<El> {
-    following(el("div"), &[WRITES])
+    live_charts(el("div"), &[WRITES])
 }
 
-/// All of them with their titles, for the panel of the lab. Somebody has led nearly always: that one
-/// comes first.
+/// All charts with their titles, for the lab's panel. Leaders come first, because that chart is
+/// rarely empty.
 pub(crate) fn all() -> Option<El> {
-    following(el("div|class=charts-all"), &[TERMS_AND_LEADERS, LATENCY, WRITES])
+    live_charts(el("div|class=charts-all"), &[TERMS_AND_LEADERS, LATENCY, WRITES])
 }
 
-/// Charts that follow the session, in `whole`: one question answers them all. Where there are several,
-/// each says what it is.
-fn following(whole: El, plots: &'static [Plot]) -> Option<El> {
+/// Adds charts to `root` and keeps them up to date. If there are several, each gets a title.
+fn live_charts(root: El, plots: &'static [Plot]) -> Option<El> {
     let mut charts = Vec::new();
     for Plot { title, make, show } in plots {
         let chart = make();
         show(&chart, &Series::new());
         if plots.len() == 1 {
-            whole.push(&chart.whole);
+            root.push(&chart.root);
         } else {
-            let named = el("div|role=group").set("aria-label", title);
-            let title = el("p|class=widget-title").text(title);
-            whole.push(&named.add(&title).add(&chart.whole));
+            let title = title();
+            let group = el("div|role=group").aria_label(&title);
+            let title = el("p|class=widget-title").text(&title);
+            root.push(&group.child(&title).child(&chart.root));
         }
         charts.push((chart, *show));
     }
-    live::follow(&whole, "series", move |text| {
+    live::follow(&root, "series", move |text| {
         let Some(series) = Series::heard(text) else { return };
         for (chart, show) in &charts {
             show(chart, &series);
         }
     });
-    Some(whole)
+    Some(root)
+}
+
+/// Pairs the symbols of the three write outcomes with their labels.
+fn outcome_legend([acknowledged, failed, unknown]: [&str; 3]) -> [(&str, String); 3] {
+    [
+        (acknowledged, t!("chart-legend-acknowledged")),
+        (failed, t!("chart-legend-failed")),
+        (unknown, t!("chart-legend-unknown")),
+    ]
 }
 
 fn make_latency() -> Chart {
-    let chart = Chart::new("How long the client waited", "When it started");
-    chart.explain(&[("disc", "acknowledged"), ("cross", "failed"), ("ring", "unknown")]);
+    let chart = Chart::new(&t!("chart-latency-y"), &t!("chart-latency-x"));
+    chart.set_legend(&outcome_legend(["disc", "cross", "ring"]));
     chart
 }
 
 fn show_latency(chart: &Chart, series: &Series) {
     let rows = series.write_rows(ROWS);
-    let words = format!("{} writes: when each one started, and how long it took", rows.len());
-    chart.show(latencies(series), &words, &["Started at", "Ended", "Took"], &rows);
+    let summary = t!("chart-latency-summary", count = rows.len());
+    let columns = [t!("chart-column-started"), t!("chart-column-outcome"), t!("chart-column-took")];
+    chart.show(latencies(series), &summary, columns, &rows);
 }
 
 fn latencies(series: &Series) -> Drawing {
     let writes = series.writes();
+    let empty = t!("chart-latency-empty");
     let longest = writes.iter().map(|write| write.took).max().unwrap_or(1);
-    let (across, ticks_across) = time_ticks(series.now(), 4);
+    let (x_end, x_ticks) = time_ticks(series.now(), 4);
     if writes.is_empty() {
-        return Drawing { across: (0.0, across), ticks_across, ..Drawing::empty(NO_LATENCY) };
+        return Drawing { x_range: (0.0, x_end), x_ticks, ..Drawing::empty(empty) };
     }
-    let (up, ticks_up) = time_ticks(longest, 4);
+    let (y_end, y_ticks) = time_ticks(longest, 4);
     let mark = |write: &lab_core::series::Write| {
         let at = (write.asked_at as f64, write.took as f64);
         match write.ended {
@@ -104,86 +113,104 @@ fn latencies(series: &Series) -> Drawing {
         }
     };
     Drawing {
-        across: (0.0, across),
-        up: (0.0, up),
-        ticks_across,
-        ticks_up,
+        x_range: (0.0, x_end),
+        y_range: (0.0, y_end),
+        x_ticks,
+        y_ticks,
         marks: writes.iter().map(mark).collect(),
-        empty: NO_LATENCY,
+        empty,
     }
 }
 
 fn make_terms() -> Chart {
-    Chart::new("Leads", "Time")
+    Chart::new(&t!("chart-terms-y"), &t!("chart-time"))
 }
 
 fn show_terms(chart: &Chart, series: &Series) {
-    let rows = series.reign_rows();
-    let words: Vec<String> = rows
-        .iter()
-        .map(|[term, leader, from, to]| format!("{leader} in term {term} from {from} to {to}"))
-        .collect();
-    let words = format!("Who led when: {}", words.join("; "));
-    chart.show(reigns(series), &words, &["Term", "Leader", "From", "To"], &rows);
+    let describe = |reign: &Reign| {
+        let (node, term, from) = (format!("n{}", reign.node), reign.term, span(reign.from));
+        match reign.to {
+            Some(to) => t!("chart-terms-past-leader", node, term, from, to = span(to)),
+            None => t!("chart-terms-current-leader", node, term, from),
+        }
+    };
+    let sentences: Vec<String> = series.reigns().iter().map(describe).collect();
+    let columns = [
+        t!("chart-column-term"),
+        t!("chart-column-leader"),
+        t!("chart-column-from"),
+        t!("chart-column-to"),
+    ];
+    chart.show(reigns(series), &sentences.join(" "), columns, &series.reign_rows());
 }
 
 fn reigns(series: &Series) -> Drawing {
     let reigns = series.reigns();
-    // Before the session was heard of, as many as one must have that may lose one.
-    let most = if series.nodes() == 0 { 3 } else { series.nodes() };
-    let (across, ticks_across) = time_ticks(series.now(), 4);
-    // n1 stands at the top.
-    let lane = |node: u8| f64::from(most - node) + 0.5;
+    // Show three nodes until the session's data arrives.
+    let lanes = if series.nodes() == 0 { 3 } else { series.nodes() };
+    let (x_end, x_ticks) = time_ticks(series.now(), 4);
+    // n1 is at the top.
+    let lane = |node: u8| f64::from(lanes - node) + 0.5;
     let mut marks = Vec::new();
     for Reign { node, term, from, to } in reigns {
         let (from, to) = (*from as f64, to.unwrap_or(series.now()) as f64);
-        // One that has just begun is seen, too.
-        let to = to.max(from + across * 0.008);
+        // A minimum width keeps a new leader visible.
+        let to = to.max(from + x_end * 0.008);
         let ink = TERMS.get((term % 6) as usize).copied().unwrap_or(GOOD);
         let (from, to) = ((from, lane(*node) - 0.42), (to, lane(*node) + 0.42));
         marks.push(Mark::Bar { from, to, ink });
-        marks.push(Mark::OnTerm { from, to, words: [format!("term {term}"), term.to_string()] });
+        marks.push(Mark::OnTerm {
+            from,
+            to,
+            labels: [t!("chart-terms-bar", term), term.to_string()],
+        });
     }
     Drawing {
-        across: (0.0, across),
-        up: (0.0, f64::from(most)),
-        ticks_across,
-        ticks_up: (1..=most).map(|node| Tick::new(lane(node), format!("n{node}"))).collect(),
+        x_range: (0.0, x_end),
+        y_range: (0.0, f64::from(lanes)),
+        x_ticks,
+        y_ticks: (1..=lanes).map(|node| Tick::lane(lane(node), format!("n{node}"))).collect(),
         marks,
-        empty: NO_LEADER,
+        empty: t!("chart-terms-empty"),
     }
 }
 
 fn make_writes() -> Chart {
-    let chart = Chart::new("Writes that ended", "Time");
-    chart.explain(&[("good", "acknowledged"), ("bad", "failed"), ("warn", "unknown")]);
+    let chart = Chart::new(&t!("chart-outcomes-y"), &t!("chart-time"));
+    chart.set_legend(&outcome_legend(["good", "bad", "warn"]));
     chart
 }
 
 fn show_writes(chart: &Chart, series: &Series) {
     let count = |ended| series.writes().iter().filter(|write| write.ended == ended).count();
-    let words = format!(
-        "{} writes acknowledged, {} failed, {} unknown",
-        count(Ended::Acknowledged),
-        count(Ended::Failed),
-        count(Ended::Unknown)
+    let summary = t!(
+        "chart-outcomes-summary",
+        acknowledged = count(Ended::Acknowledged),
+        failed = count(Ended::Failed),
+        unknown = count(Ended::Unknown)
     );
-    let columns = ["From", "Acknowledged", "Failed", "Unknown"];
+    let columns = [
+        t!("chart-column-from"),
+        t!("chart-column-acknowledged"),
+        t!("chart-column-failed"),
+        t!("chart-column-unknown"),
+    ];
     let rows = if series.writes().is_empty() { Vec::new() } else { series.interval_rows(BARS) };
-    chart.show(outcomes(series), &words, &columns, &rows);
+    chart.show(outcomes(series), &summary, columns, &rows);
 }
 
 fn outcomes(series: &Series) -> Drawing {
+    let empty = t!("chart-outcomes-empty");
     let intervals = series.intervals(BARS);
     let sum = |it: &Interval| it.acknowledged + it.failed + it.unknown;
-    let (up, ticks_up) = count_ticks(intervals.iter().map(sum).max().unwrap_or(0).into());
+    let (y_end, y_ticks) = count_ticks(intervals.iter().map(sum).max().unwrap_or(0).into());
     let length = match intervals.as_slice() {
         [first, second, ..] => second.from - first.from,
         _ => series.now().max(1),
     };
-    let (across, ticks_across) = time_ticks(length * intervals.len() as u64, 4);
+    let (x_end, x_ticks) = time_ticks(length * intervals.len() as u64, 4);
     if series.writes().is_empty() {
-        return Drawing { across: (0.0, across), ticks_across, ..Drawing::empty(NO_WRITE) };
+        return Drawing { x_range: (0.0, x_end), x_ticks, ..Drawing::empty(empty) };
     }
     let mut marks = Vec::new();
     for it in &intervals {
@@ -205,5 +232,5 @@ fn outcomes(series: &Series) -> Drawing {
             marks.extend((count > 0).then_some(mark));
         }
     }
-    Drawing { across: (0.0, across), up: (0.0, up), ticks_across, ticks_up, marks, empty: NO_WRITE }
+    Drawing { x_range: (0.0, x_end), y_range: (0.0, y_end), x_ticks, y_ticks, marks, empty }
 }

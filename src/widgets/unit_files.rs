@@ -1,19 +1,21 @@
-//! Each member's `etcd.service`, from a few fields; its flags explained, and mistakes made on purpose.
+//! The deployment widget: generates each member's `etcd.service` from a form, explains its flags,
+//! and demonstrates common mistakes.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use catalogue::{Message, t};
 use lab_core::lesson::{Inline, inline};
 use widgets::deploy::{
     Compaction, MISTAKES, Machine, Mistake, Plan, Severity, State, Tls, Unit, explain, versions,
 };
 
-use crate::dom::{El, button, choice, copier, el, labelled, save};
+use crate::dom::{El, button, copy_button, el, labelled, save, select};
 
-/// Sizes that one may choose.
+/// Cluster sizes to choose from.
 const SIZES: [(&str, &str); 4] = [("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")];
 
-/// The widget's parts.
+/// The widget's elements and state.
 struct Panel {
     size: El,
     token: El,
@@ -21,10 +23,10 @@ struct Panel {
     version: El,
     compaction: El,
     secure: El,
-    /// What starts etcd.
+    /// The choice between systemd and kubeadm.
     starter: El,
     mistake: El,
-    /// Name and address of each machine; as many as there may be.
+    /// Row, name field and address field of all seven machines. Unused rows are hidden.
     machines: Vec<(El, El, El)>,
     tabs: El,
     file: El,
@@ -35,47 +37,45 @@ struct Panel {
     chosen: RefCell<String>,
 }
 
-/// Makes the widget.
+/// Creates the widget.
 pub(crate) fn make() -> Option<El> {
     let plan = Plan::default();
-    let (size_row, size) = labelled("Members", choice(&SIZES, "3"));
+    let (size_row, size) = labelled(&t!("deploy-members"), select(&SIZES, "3"));
     let field = |value: &str| {
         el("input|class=field mono|autocomplete=off|autocapitalize=off|spellcheck=false")
             .set("value", value)
     };
-    let (token_row, token) = labelled("Token", field(&plan.token));
+    let (token_row, token) = labelled(&t!("deploy-token"), field(&plan.token));
     let states = [("new", "new"), ("existing", "existing")];
-    let (state_row, state) = labelled("State", choice(&states, "new"));
+    let (state_row, state) = labelled(&t!("deploy-state"), select(&states, "new"));
     let versions: Vec<(&str, &str)> = versions().map(|version| (version, version)).collect();
     let newest = versions.first().map_or("", |(version, _)| *version);
-    let (version_row, version) = labelled("etcd", choice(&versions, newest));
-    let compactions =
-        [("hour", "after an hour"), ("revisions", "10,000 later"), ("never", "never")];
+    let (version_row, version) = labelled("etcd", select(&versions, newest));
+    let compactions = [
+        ("hour", t!("deploy-compaction-hourly")),
+        ("revisions", t!("deploy-compaction-by-revision")),
+        ("never", t!("deploy-compaction-never")),
+    ];
     let (compaction_row, compaction) =
-        labelled("Forget old revisions", choice(&compactions, "hour"));
+        labelled(&t!("deploy-compaction"), select(&compactions, "hour"));
     let starters = [("systemd", "systemd"), ("kubeadm", "kubeadm")];
-    let (starter_row, starter) = labelled("Started by", choice(&starters, "systemd"));
-    let secure = el("input|type=checkbox").set("id", &crate::dom::fresh_id());
-    secure.flag("checked", true);
-    let secure_label = el("label|class=widget-tick").add(&secure);
-    secure_label.push(&el("span").text("Certificates, and https"));
-    let mut mistakes = vec![("", "none")];
-    mistakes.extend(MISTAKES.iter().map(|mistake| (mistake.id, mistake.title)));
-    let mistakes: Vec<(&str, String)> =
-        mistakes.iter().map(|(id, title)| (*id, title.replace('`', ""))).collect();
-    let options: Vec<(&str, &str)> =
-        mistakes.iter().map(|(id, title)| (*id, title.as_str())).collect();
-    let (mistake_row, mistake) = labelled("Make a mistake", choice(&options, ""));
+    let (starter_row, starter) = labelled(&t!("deploy-starter"), select(&starters, "systemd"));
+    let secure = el("input|type=checkbox").set("id", &crate::dom::unique_id());
+    secure.toggle_attribute("checked", true);
+    let secure_label = el("label|class=widget-tick").child(&secure);
+    secure_label.push(&el("span").text(&t!("deploy-tls")));
+    let mut mistakes = vec![("", t!("deploy-mistake-none"))];
+    mistakes.extend(MISTAKES.iter().map(|mistake| (mistake.id, mistake.title().to_string())));
+    let (mistake_row, mistake) = labelled(&t!("deploy-mistake"), select(&mistakes, ""));
     let mut machines = Vec::new();
     for number in 1..=7 {
-        let name =
-            field(&format!("n{number}")).set("aria-label", &format!("Name of machine {number}"));
-        let host = field(&format!("10.0.0.{number}"))
-            .set("aria-label", &format!("Address of machine {number}"));
-        let row = el("li").all([&name, &host]);
+        let name = field(&format!("n{number}")).aria_label(&t!("deploy-machine-name", number));
+        let host =
+            field(&format!("10.0.0.{number}")).aria_label(&t!("deploy-machine-address", number));
+        let row = el("li").children([&name, &host]);
         machines.push((row, name, host));
     }
-    let list = el("ol|class=widget-machines").all(machines.iter().map(|(row, ..)| row));
+    let list = el("ol|class=widget-machines").children(machines.iter().map(|(row, ..)| row));
     let panel = Rc::new(Panel {
         size,
         token,
@@ -86,14 +86,14 @@ pub(crate) fn make() -> Option<El> {
         starter,
         mistake,
         machines,
-        tabs: el("div|class=widget-tabs|role=group|aria-label=Whose file"),
-        file: el("pre|role=region|aria-label=File of this machine"),
+        tabs: el("div|class=widget-tabs|role=group").aria_label(&t!("deploy-file-tabs")),
+        file: el("pre|role=region").aria_label(&t!("deploy-file")),
         flags: el("dl|class=widget-flags"),
         findings: el("div|class=widget-findings|role=status"),
         shown: RefCell::new(0),
         chosen: RefCell::default(),
     });
-    let form = el("form|class=widget-form").all([
+    let form = el("form|class=widget-form").children([
         &size_row,
         &state_row,
         &version_row,
@@ -103,11 +103,11 @@ pub(crate) fn make() -> Option<El> {
         &secure_label,
     ]);
     let machines = el("fieldset|class=widget-group")
-        .add(&el("legend").text("Machines: name and address"))
-        .add(&list);
+        .child(&el("legend").text(&t!("deploy-machines")))
+        .child(&list);
     let explained = el("details|class=widget-lines")
-        .add(&el("summary").text("Every flag explained"))
-        .add(&panel.flags);
+        .child(&el("summary").text(&t!("deploy-flags")))
+        .child(&panel.flags);
     let parts = [
         &form,
         &machines,
@@ -118,27 +118,26 @@ pub(crate) fn make() -> Option<El> {
         &panel.actions(),
         &explained,
     ];
-    let whole = el("div").all(parts);
+    let root = el("div").children(parts);
     panel.show();
-    let mine = panel.clone();
-    let whole =
-        whole.on("input", move |_| mine.show()).on("submit", |event| event.prevent_default());
+    let this = panel.clone();
+    let root = root.on("input", move |_| this.show()).on("submit", |event| event.prevent_default());
     drop(panel.tabs.clone().on("click", move |event| {
-        let Some(which) = crate::dom::came_from(event, "data-member") else { return };
-        *panel.shown.borrow_mut() = which.parse().unwrap_or(0);
+        let Some(member) = crate::dom::closest_attribute(event, "data-member") else { return };
+        *panel.shown.borrow_mut() = member.parse().unwrap_or(0);
         panel.show();
     }));
-    Some(whole)
+    Some(root)
 }
 
 impl Panel {
     fn actions(self: &Rc<Panel>) -> El {
         let (copied, units, compose) = (self.clone(), self.clone(), self.clone());
-        el("div|class=widget-actions").all([
-            &copier("Copy this file", move || copied.shown_file()),
-            &button("Save the files of all machines").click(move || units.save_units()),
-            &button("Save a compose file")
-                .click(move || save("compose.yaml", &compose.plan().compose())),
+        el("div|class=widget-actions").children([
+            &copy_button(t!("deploy-copy-file"), move || copied.shown_file()),
+            &button(&t!("deploy-save-files")).on_click(move || units.save_units()),
+            &button(&t!("deploy-save-compose"))
+                .on_click(move || save("compose.yaml", &compose.plan().compose())),
         ])
     }
 
@@ -156,20 +155,20 @@ impl Panel {
                 "revisions" => Compaction::ByRevision,
                 _ => Compaction::Hourly,
             },
-            tls: (self.is_kubeadm() || self.secure.ticked()).then(Tls::default),
+            tls: (self.is_kubeadm() || self.secure.is_checked()).then(Tls::default),
             ..Plan::default()
         }
     }
 
-    /// The mistake that is made, if the cluster is large enough for it.
-    fn made(&self) -> Option<&'static Mistake> {
+    /// The selected mistake, if the cluster is large enough for it.
+    fn selected_mistake(&self) -> Option<&'static Mistake> {
         let id = self.mistake.value();
         MISTAKES.iter().find(|mistake| mistake.id == id && self.size.value() != "1")
     }
 
     fn units(&self) -> Vec<Unit> {
         let mut units = self.plan().units();
-        if let Some(mistake) = self.made() {
+        if let Some(mistake) = self.selected_mistake() {
             mistake.make(&mut units);
         }
         units
@@ -206,36 +205,36 @@ impl Panel {
         let (plan, units) = (self.plan(), self.units());
         let chosen = self.mistake.value();
         if self.chosen.replace(chosen.clone()) != chosen {
-            // The file with the mistake.
-            self.shown.replace(self.made().map_or(0, |mistake| mistake.member));
+            // Switch to the file that has the mistake.
+            self.shown.replace(self.selected_mistake().map_or(0, |mistake| mistake.member));
         }
         for (at, (row, ..)) in self.machines.iter().enumerate() {
-            row.flag("hidden", at >= units.len());
+            row.toggle_attribute("hidden", at >= units.len());
         }
         let shown = (*self.shown.borrow()).min(units.len().saturating_sub(1));
         self.show_tabs(&units, shown);
         if let Some(unit) = units.get(shown) {
-            let right = plan.units().get(shown).map(|unit| self.file_of(&plan, unit));
-            self.show_file(&self.file_of(&plan, unit), &right.unwrap_or_default());
+            let correct = plan.units().get(shown).map(|unit| self.file_of(&plan, unit));
+            self.show_file(&self.file_of(&plan, unit), &correct.unwrap_or_default());
             self.explain_flags(unit);
         }
         self.show_findings(&plan, &units);
     }
 
-    /// Shows a file, with marks at the lines that are not in the right one.
-    fn show_file(&self, file: &str, right: &str) {
+    /// Shows a file, and highlights the lines that the correct file doesn't have.
+    fn show_file(&self, file: &str, correct: &str) {
         let line = |line: &str| {
-            let is_right = right.lines().any(|right| right == line);
-            el(if is_right { "span" } else { "mark" }).text(&format!("{line}\n"))
+            let is_correct = correct.lines().any(|correct| correct == line);
+            el(if is_correct { "span" } else { "mark" }).text(&format!("{line}\n"))
         };
-        self.file.only(file.lines().map(line));
+        self.file.set_children(file.lines().map(line));
     }
 
     fn show_tabs(&self, units: &[Unit], shown: usize) {
         let Some(host) = self.tabs.raw() else { return };
         if host.child_element_count() as usize != units.len() {
             let tab = |at: usize| button("").set("data-member", &at.to_string());
-            self.tabs.only((0..units.len()).map(tab));
+            self.tabs.set_children((0..units.len()).map(tab));
         }
         let mut next = host.first_element_child();
         for (at, unit) in units.iter().enumerate() {
@@ -250,45 +249,45 @@ impl Panel {
     fn explain_flags(&self, unit: &Unit) {
         let mut parts = Vec::new();
         for (name, value) in unit.flags() {
-            let Some(flag) = explain(name) else { continue };
-            let term = el("dt").add(&el("code").text(&format!("--{name}={value}")));
+            let Some(explanation) = explain(name) else { continue };
+            let term = el("dt").child(&el("code").text(&format!("--{name}={value}")));
             parts.push(term);
-            parts.push(with_code(el("dd"), flag.text));
+            parts.push(with_code(el("dd"), &explanation));
         }
-        self.flags.only(parts);
+        self.flags.set_children(parts);
     }
 
     fn show_findings(&self, plan: &Plan, units: &[Unit]) {
         let mut parts = Vec::new();
-        if let Some(mistake) = self.made() {
+        if let Some(mistake) = self.selected_mistake() {
             let member = units.get(mistake.member).map_or("etcd", |unit| unit.name());
-            let part = el("div|class=widget-finding|data-level=bad").all([
-                &el("p").text(&format!("What etcd writes to {member}’s log:")),
+            let part = el("div|class=widget-finding|data-level=bad").children([
+                &el("p").text(&t!("deploy-log", member)),
                 &el("pre").text(&mistake.says(units)),
             ]);
-            parts.push(part.add(&with_code(el("p"), mistake.because)));
+            parts.push(part.child(&with_code(el("p"), &mistake.explanation())));
         } else {
             for finding in plan.findings() {
                 let level = if finding.severity == Severity::Error { "bad" } else { "warning" };
                 let part = el("div|class=widget-finding").set("data-level", level);
-                let whose = finding.member.map(|member| format!("{member}: ")).unwrap_or_default();
-                let part = part.add(&with_code(el("p").text(&whose), &finding.text));
+
+                let part = part.child(&with_code(el("p"), &finding.text));
                 if let Some(says) = finding.etcd_says {
-                    part.push(&el("p").text("What etcd says:"));
+                    part.push(&el("p").text(&t!("deploy-etcd-says")));
                     part.push(&el("pre").text(&says));
                 }
                 parts.push(part);
             }
         }
-        self.findings.only(parts);
+        self.findings.set_children(parts);
     }
 }
 
-/// Text in which backticks hold code.
-fn with_code(host: El, text: &str) -> El {
-    for piece in inline(text) {
+/// Appends a text to `host`, and shows the parts between backticks as code.
+fn with_code(host: El, text: &Message) -> El {
+    for piece in inline(&text.to_string()) {
         match piece {
-            Inline::Text(words) => host.push(&el("span").text(words)),
+            Inline::Text(text) => host.push(&el("span").text(text)),
             Inline::Code(code) => host.push(&el("code").text(code)),
         }
     }

@@ -5,6 +5,7 @@
 //! calculation is exact: probabilities are whole hundred-thousandths, so a product of seven is
 //! below 10³⁵ and fits into a `u128`.
 
+use catalogue::{Arg, Message, ToArg, msg};
 use sim::NODES_MAX;
 
 /// A probability in hundred-thousandths: `Chance(1_000)` is 1 %.
@@ -36,8 +37,8 @@ pub struct Row {
     pub down_ms_a_year: u64,
     /// Availability as text: `99.97 %`. Never rounded up.
     pub up_text: String,
-    /// Downtime as text: `2.6 hours`.
-    pub down_text: String,
+    /// The same downtime per year, in a suitable unit.
+    pub downtime: Downtime,
 }
 
 /// Availability of clusters with one to seven nodes. Each node is down with this probability.
@@ -50,8 +51,14 @@ pub fn table(node_down: Chance) -> Vec<Row> {
 /// The same as texts: instances, quorum, fault tolerance, availability, downtime per year.
 pub fn rows(node_down: Chance) -> Vec<[String; 5]> {
     let texts = |row: Row| {
-        let Row { nodes, quorum, tolerance, up_text, down_text, .. } = row;
-        [nodes.to_string(), quorum.to_string(), tolerance.to_string(), up_text, down_text]
+        let Row { nodes, quorum, tolerance, up_text, downtime, .. } = row;
+        [
+            nodes.to_string(),
+            quorum.to_string(),
+            tolerance.to_string(),
+            up_text,
+            downtime.long().to_string(),
+        ]
     };
     table(node_down).into_iter().map(texts).collect()
 }
@@ -68,7 +75,7 @@ fn row(nodes: u8, node_down: Chance) -> Row {
         down,
         down_ms_a_year,
         up_text: up_text(WHOLE - down),
-        down_text: in_a_year(down_ms_a_year),
+        downtime: Downtime::from_ms(down_ms_a_year),
     }
 }
 
@@ -109,29 +116,71 @@ fn up_text(up: u64) -> String {
     }
 }
 
-/// A duration in a suitable unit, with one decimal below ten.
-fn in_a_year(ms: u64) -> String {
-    const UNITS: [(u64, &str); 5] = [
-        (86_400_000, "day"),
-        (3_600_000, "hour"),
-        (60_000, "minute"),
-        (1_000, "second"),
-        (1, "millisecond"),
-    ];
-    // 60 minutes are written as an hour.
-    let suits = |(unit, _): &&(u64, &str)| 20 * ms >= 19 * unit + unit / 2;
-    let Some((unit, name)) = UNITS.iter().find(suits) else {
-        return "less than a millisecond".to_owned();
-    };
-    let tenths = (10 * ms + unit / 2) / unit;
-    let number = match tenths {
-        _ if *unit == 1 => ms.to_string(),
-        100.. => ((ms + unit / 2) / unit).to_string(),
-        _ if tenths.is_multiple_of(10) => (tenths / 10).to_string(),
-        _ => format!("{}.{}", tenths / 10, tenths % 10),
-    };
-    let plural = if number == "1" { "" } else { "s" };
-    format!("{number} {name}{plural}")
+/// A rounded duration, with one decimal below ten units.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Downtime {
+    unit: TimeUnit,
+    tenths: u64,
+}
+
+/// A unit of time. Its value is its length in milliseconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum TimeUnit {
+    Day = 86_400_000,
+    Hour = 3_600_000,
+    Minute = 60_000,
+    Second = 1_000,
+    Millisecond = 1,
+}
+
+impl Downtime {
+    /// Rounds a number of milliseconds to the largest unit that fits.
+    pub fn from_ms(ms: u64) -> Downtime {
+        // Almost 60 minutes are written as an hour.
+        let fits = |unit: &TimeUnit| 20 * ms >= 19 * *unit as u64 + *unit as u64 / 2;
+        let units = [TimeUnit::Day, TimeUnit::Hour, TimeUnit::Minute, TimeUnit::Second];
+        let unit = units.into_iter().find(fits).unwrap_or(TimeUnit::Millisecond);
+        let length = unit as u64;
+        let tenths = match (10 * ms + length / 2) / length {
+            100.. => (ms + length / 2) / length * 10,
+            tenths => tenths,
+        };
+        Downtime { unit, tenths }
+    }
+
+    /// The duration with its unit spelled out: "2.6 hours".
+    pub fn long(self) -> Message {
+        let amount = self.amount();
+        match self.unit {
+            TimeUnit::Day => msg!("downtime-days", amount),
+            TimeUnit::Hour => msg!("downtime-hours", amount),
+            TimeUnit::Minute => msg!("downtime-minutes", amount),
+            TimeUnit::Second => msg!("downtime-seconds", amount),
+            TimeUnit::Millisecond if self.tenths == 0 => msg!("downtime-none"),
+            TimeUnit::Millisecond => msg!("downtime-milliseconds", amount),
+        }
+    }
+
+    /// The duration with its unit abbreviated: "2.6 h".
+    pub fn short(self) -> Message {
+        let amount = self.amount();
+        match self.unit {
+            TimeUnit::Day => msg!("downtime-short-days", amount),
+            TimeUnit::Hour => msg!("downtime-short-hours", amount),
+            TimeUnit::Minute => msg!("downtime-short-minutes", amount),
+            TimeUnit::Second => msg!("downtime-short-seconds", amount),
+            TimeUnit::Millisecond if self.tenths == 0 => msg!("downtime-short-none"),
+            TimeUnit::Millisecond => msg!("downtime-short-milliseconds", amount),
+        }
+    }
+
+    /// A whole amount is a number, so that it selects a plural form. A fraction is text.
+    fn amount(self) -> Arg {
+        match (self.tenths / 10, self.tenths % 10) {
+            (units, 0) => units.to_arg(),
+            (units, tenths) => Arg::Text(format!("{units}.{tenths}")),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -157,7 +206,7 @@ mod tests {
                 341_669_800,        // 339 604 650 + 2 058 210 + 6 930 + 10
             ]
         );
-        let words: Vec<&str> = table.iter().map(|row| row.down_text.as_str()).collect();
+        let words: Vec<String> = table.iter().map(|row| row.downtime.long().to_string()).collect();
         assert_eq!(
             words,
             [
@@ -204,12 +253,15 @@ mod tests {
     fn handles_nodes_that_are_always_up_or_always_down() {
         for row in table(Chance(0)) {
             assert_eq!(
-                (row.up_text.as_str(), row.down_text.as_str()),
+                (row.up_text.as_str(), row.downtime.long().to_string().as_str()),
                 ("100 %", "less than a millisecond")
             );
         }
         for row in table(Chance(100_001)) {
-            assert_eq!((row.up_text.as_str(), row.down_text.as_str()), ("0 %", "365 days"));
+            assert_eq!(
+                (row.up_text.as_str(), row.downtime.long().to_string().as_str()),
+                ("0 %", "365 days")
+            );
         }
         // With a coin per node, an odd number of nodes has a quorum in half of the cases.
         let halves = table(Chance(50_000));
@@ -219,7 +271,7 @@ mod tests {
     #[test]
     fn writes_times_in_suitable_units() {
         let words = [0, 1, 40, 999, 1_000, 59_999, 61_000, 3_599_000, 36_000_000, 86_400_000]
-            .map(in_a_year);
+            .map(|ms| Downtime::from_ms(ms).long().to_string());
         let expected = [
             "less than a millisecond",
             "1 millisecond",
@@ -233,5 +285,7 @@ mod tests {
             "1 day",
         ];
         assert_eq!(words, expected);
+        let short = [0, 40, 9_360_000].map(|ms| Downtime::from_ms(ms).short().to_string());
+        assert_eq!(short, ["< 1 ms", "40 ms", "2.6 h"]);
     }
 }

@@ -1,8 +1,8 @@
-//! What the widgets in the lessons' prose work out: election times by trying them, availability by
-//! counting, five people as a table and as documents, and the files of a cluster on real machines.
+//! Calculations for the widgets in the lessons: election times, availability, five people as a
+//! table and as documents, and the files for a cluster on real machines.
 //!
-//! It refuses to know sessions and the DOM. The page's program for widgets, `src/widgets/`, draws
-//! the results.
+//! It knows nothing of sessions or the DOM. It returns data and catalogue messages, which the
+//! widgets' program in `src/widgets/` shows.
 //!
 //! The modules do not depend on each other. Start reading at the one whose widget you want to
 //! change.

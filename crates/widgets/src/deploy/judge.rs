@@ -3,6 +3,8 @@
 
 use std::net::IpAddr;
 
+use catalogue::{Message, msg};
+
 use super::{Plan, State, Unit};
 
 /// A problem with a plan.
@@ -13,7 +15,7 @@ pub struct Finding {
     /// The member whose flags are wrong; `None` if it concerns all members.
     pub member: Option<String>,
     /// What is wrong, and how to fix it, with code between backticks.
-    pub text: String,
+    pub text: Message,
     /// Message of etcd, if there is one.
     pub etcd_says: Option<String>,
 }
@@ -30,15 +32,15 @@ pub enum Severity {
 /// Message for different cluster IDs, which a different list or token causes.
 const MISMATCH: &str = "request sent was ignored due to cluster ID mismatch";
 /// Message if no member of the list answers, although the cluster should exist.
-const NOBODY_THERE: &str = "cannot fetch cluster info from peer urls: could not retrieve cluster \
+const NO_CLUSTER: &str = "cannot fetch cluster info from peer urls: could not retrieve cluster \
                             information from the given URLs";
 
-fn bad(member: &str, text: String, etcd_says: Option<String>) -> Finding {
+fn bad(member: &str, text: Message, etcd_says: Option<String>) -> Finding {
     Finding { severity: Severity::Error, member: Some(member.to_owned()), text, etcd_says }
 }
 
-fn of_all(severity: Severity, text: &str) -> Finding {
-    Finding { severity, member: None, text: text.to_owned(), etcd_says: None }
+fn of_all(severity: Severity, text: Message) -> Finding {
+    Finding { severity, member: None, text, etcd_says: None }
 }
 
 /// Values that cannot be written to files.
@@ -47,25 +49,22 @@ pub(super) fn plan(plan: &Plan) -> Vec<Finding> {
     for machine in &plan.machines {
         let name = &machine.name;
         if !is_word(name, "-_.") {
-            let text = format!("the name `{name}`: letters, digits, `-`, `_` and `.` are safe");
+            let text = msg!("deploy-bad-name", member = name);
             found.push(bad(name, text, None));
         }
         if machine.host.parse::<IpAddr>().is_err() && !is_word(&machine.host, "-.") {
-            let text = format!("`{}` is not an IP address or a machine name", machine.host);
+            let text = msg!("deploy-bad-host", member = name, host = machine.host);
             found.push(bad(name, text, None));
         }
     }
     if !is_word(&plan.token, "-_.") {
-        found.push(of_all(
-            Severity::Error,
-            "the token: one word of letters, digits, `-`, `_` and `.`",
-        ));
+        found.push(of_all(Severity::Error, msg!("deploy-bad-token")));
     }
     if !is_word(&plan.version, ".-") || !plan.version.starts_with(|c: char| c.is_ascii_digit()) {
-        found.push(of_all(Severity::Error, "the version: numbers and dots, as in `3.7.4`"));
+        found.push(of_all(Severity::Error, msg!("deploy-bad-version")));
     }
     if ["3.5.0", "3.5.1", "3.5.2"].contains(&plan.version.as_str()) {
-        let text = "etcd 3.5.0 to 3.5.2 can corrupt data. Use the newest patch.";
+        let text = msg!("deploy-unsafe-version");
         found.push(of_all(Severity::Error, text));
     }
     let tls = plan.tls.iter().flat_map(|tls| {
@@ -73,19 +72,12 @@ pub(super) fn plan(plan: &Plan) -> Vec<Finding> {
     });
     for path in [&plan.data_dir, &plan.program].into_iter().chain(tls) {
         if !path.starts_with('/') || !is_word(path, "/-_.") {
-            let text = format!(
-                "the path `{path}`: it must start with `/` and have no spaces or \
-                quotes"
-            );
-            found.push(of_all(Severity::Error, &text));
+            let text = msg!("deploy-bad-path", path);
+            found.push(of_all(Severity::Error, text));
         }
     }
     if plan.tls.is_none() {
-        found.push(of_all(
-            Severity::Warning,
-            "Without certificates, anyone who can reach a port can read and change everything. Use \
-             this only to try things out.",
-        ));
+        found.push(of_all(Severity::Warning, msg!("deploy-no-tls")));
     }
     found
 }
@@ -115,19 +107,17 @@ pub fn check(units: &[Unit]) -> Vec<Finding> {
     found
 }
 
-/// Finds values that etcd accepts without a word, and that mean something else than they seem to.
+/// Finds compaction values that etcd silently accepts, but reads differently than intended.
 fn compaction(unit: &Unit) -> Option<Finding> {
     let retention = unit.get("auto-compaction-retention")?;
     let count = retention.parse::<u32>().ok();
     let text = match (unit.get("auto-compaction-mode"), count) {
-        (Some("revision"), None) => format!(
-            "With `--auto-compaction-mode=revision`, `{retention}` is no time but billions of \
-             revisions: nothing is ever compacted. Give a number such as `10000`."
-        ),
-        (None | Some("periodic"), Some(hours @ 25..)) => format!(
-            "`--auto-compaction-retention={hours}` means {hours} hours. For revisions, add \
-             `--auto-compaction-mode=revision`."
-        ),
+        (Some("revision"), None) => {
+            msg!("deploy-retention-is-a-time", member = unit.name(), retention)
+        }
+        (None | Some("periodic"), Some(hours @ 25..)) => {
+            msg!("deploy-retention-is-hours", member = unit.name(), hours)
+        }
         _ => return None,
     };
     let (severity, member) = (Severity::Warning, Some(unit.name().to_owned()));
@@ -136,17 +126,15 @@ fn compaction(unit: &Unit) -> Option<Finding> {
 
 fn size(members: usize, found: &mut Vec<Finding>) {
     let text = match members {
-        0 => return found.push(of_all(Severity::Error, "There are no members.")),
-        1 => "One member: while it is down, the cluster is down.",
+        0 => return found.push(of_all(Severity::Error, msg!("deploy-no-members"))),
+        1 => msg!("deploy-one-member"),
         2 => {
-            "Two members: both are needed for a quorum, so the cluster can’t lose either. It fails \
-             more often than a single machine."
+            msg!("deploy-two-members")
         }
         3 | 5 | 7 => return,
-        8.. => "More than seven members make every write slower.",
+        8.. => msg!("deploy-many-members"),
         _ => {
-            "With an even number, the cluster can lose no more members than with one fewer, and \
-             there is one more that can fail. Use three, five or seven."
+            msg!("deploy-even-members")
         }
     };
     found.push(of_all(Severity::Warning, text));
@@ -156,14 +144,19 @@ fn size(members: usize, found: &mut Vec<Finding>) {
 fn twins(before: &[Unit], unit: &Unit, found: &mut Vec<Finding>) {
     let name = unit.name();
     if before.iter().any(|other| other.name() == name) {
-        found.push(bad(name, format!("Two members are called `{name}`."), None));
+        found.push(bad(name, msg!("deploy-duplicate-name", member = name), None));
     }
     let own = unit.list("initial-advertise-peer-urls");
     let shares = |other: &&Unit| {
         other.list("initial-advertise-peer-urls").iter().any(|url| own.contains(url))
     };
     if let Some(other) = before.iter().find(shares) {
-        let text = format!("It has the same peer URL as `{}`: {}.", other.name(), own.join(", "));
+        let text = msg!(
+            "deploy-duplicate-url",
+            member = name,
+            other = other.name(),
+            urls = own.join(", ")
+        );
         found.push(bad(name, text, None));
     }
 }
@@ -186,8 +179,7 @@ fn binding(unit: &Unit) -> Option<Finding> {
     };
     let url = urls.into_iter().find(is_name)?;
     let says = format!("expected IP in URL for binding ({url})");
-    let text =
-        format!("It can’t listen on `{url}`: use an IP address of this machine, not a name.");
+    let text = msg!("deploy-listens-on-name", member = unit.name(), url);
     Some(bad(unit.name(), text, Some(says)))
 }
 
@@ -204,7 +196,7 @@ fn unlisted(unit: &Unit) -> Option<Finding> {
         return None;
     }
     let says = format!("couldn't find local name \"{name}\" in the initial cluster configuration");
-    let text = format!("Its own name, `{name}`, is not in its `--initial-cluster`.");
+    let text = msg!("deploy-not-in-own-list", member = name);
     Some(bad(name, text, Some(says)))
 }
 
@@ -249,10 +241,9 @@ fn elsewhere(unit: &Unit) -> Option<Finding> {
         )
     };
     let text = if listed.len() > own.len() {
-        format!("The name `{name}` appears more than once in its `--initial-cluster`.")
+        msg!("deploy-twice-in-own-list", member = name)
     } else {
-        "Its entry in `--initial-cluster` differs from its `--initial-advertise-peer-urls`."
-            .to_owned()
+        msg!("deploy-entry-differs", member = name)
     };
     Some(bad(name, text, Some(says)))
 }
@@ -285,7 +276,7 @@ fn url_twice(unit: &Unit) -> Option<Finding> {
     };
     let url = list.iter().enumerate().find_map(again)?;
     let says = format!("initial cluster {} has duplicate url", sorted(&list));
-    let text = format!("Two members of its `--initial-cluster` have the URL `{url}`.");
+    let text = msg!("deploy-url-twice-in-list", member = unit.name(), url);
     Some(bad(unit.name(), text, Some(says)))
 }
 
@@ -307,7 +298,7 @@ fn beside(unit: &Unit, usual: &Unit, units: &[Unit], found: &mut Vec<Finding>) {
     let (list, token) = id(unit);
     let (usual_list, usual_token) = id(usual);
     if token != usual_token {
-        let text = format!("Its token is `{token}`; the other members use `{usual_token}`.");
+        let text = msg!("deploy-token-differs", member = name, token, usual = usual_token);
         found.push(bad(name, text, says()));
     }
     let listed = unit.initial_cluster();
@@ -319,10 +310,15 @@ fn beside(unit: &Unit, usual: &Unit, units: &[Unit], found: &mut Vec<Finding>) {
         .map(|other| format!("`{}`", other.name()))
         .collect();
     if !missing.is_empty() {
-        let text = format!("{} is missing from its `--initial-cluster`.", missing.join(", "));
+        let text = msg!(
+            "deploy-missing-from-list",
+            member = name,
+            count = missing.len(),
+            missing = catalogue::list(&missing)
+        );
         found.push(bad(name, text, says()));
     } else if list != usual_list {
-        let text = "Its `--initial-cluster` differs from the other members’.".to_owned();
+        let text = msg!("deploy-list-differs", member = name);
         found.push(bad(name, text, says()));
     }
 }
@@ -330,15 +326,12 @@ fn beside(unit: &Unit, usual: &Unit, units: &[Unit], found: &mut Vec<Finding>) {
 fn states(units: &[Unit], found: &mut Vec<Finding>) {
     let joins = |unit: &&Unit| unit.get("initial-cluster-state") == Some(State::Existing.name());
     let joining = units.iter().filter(joins).count();
-    // If all are to join, each file is for a machine that replaces another: the others of its list
-    // run already.
+    // If all members join, each file is for a replacement machine whose peers are already running.
     if joining == 0 || joining == units.len() {
         return;
     }
     for unit in units.iter().filter(joins) {
-        let text = "Its state is `existing`, so it looks for a running cluster that it was added \
-            to with `etcdctl member add`. Members that start together for the first time must all \
-            have state `new`.";
-        found.push(bad(unit.name(), text.to_owned(), Some(NOBODY_THERE.to_owned())));
+        let text = msg!("deploy-joins-too-early", member = unit.name());
+        found.push(bad(unit.name(), text, Some(NO_CLUSTER.to_owned())));
     }
 }

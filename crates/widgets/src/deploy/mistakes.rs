@@ -1,6 +1,8 @@
 //! Common mistakes, made on purpose, with etcd's messages in the reader's own names and addresses.
 //! `tests/deploy-mistakes.txt` has recordings of the real 3.7.4.
 
+use catalogue::{Message, msg};
+
 use super::{Unit, check};
 
 /// A mistake in a plan with three or more members.
@@ -8,17 +10,25 @@ use super::{Unit, check};
 pub struct Mistake {
     /// ID in the recording.
     pub id: &'static str,
-    /// What it is.
-    pub title: &'static str,
+    title: fn() -> Message,
     /// Index of the member with the mistake, which also reports the error.
     pub member: usize,
-    /// What the message means, and what to do.
-    pub because: &'static str,
+    explanation: fn() -> Message,
     /// Changes the flags of the members.
     make: fn(&mut [Unit]),
 }
 
 impl Mistake {
+    /// Short description of the mistake.
+    pub fn title(&self) -> Message {
+        (self.title)()
+    }
+
+    /// Meaning of etcd's message, and how to fix the mistake. Code is between backticks.
+    pub fn explanation(&self) -> Message {
+        (self.explanation)()
+    }
+
     /// Applies the mistake to the flags.
     pub fn make(&self, units: &mut [Unit]) {
         (self.make)(units);
@@ -38,52 +48,45 @@ impl Mistake {
 pub const MISTAKES: [Mistake; 9] = [
     Mistake {
         id: "missing-self",
-        title: "The member is missing from its own list",
+        title: || msg!("deploy-mistake-missing-self"),
         member: 2,
-        because: "It stops at once. `--name` must match the name in `--initial-cluster` exactly.",
+        explanation: || msg!("deploy-mistake-missing-self-explained"),
         make: |units| leave_out(units, 2, 2),
     },
     Mistake {
         id: "missing-peer",
-        title: "Another member is missing from its list",
+        title: || msg!("deploy-mistake-missing-peer"),
         member: 2,
-        because: "It starts, but the others won’t talk to it: the cluster ID is computed from the \
-            list, and its list is different. The others may keep working without it, so the \
-            problem is easy to miss.",
+        explanation: || msg!("deploy-mistake-missing-peer-explained"),
         make: |units| leave_out(units, 2, 1),
     },
     Mistake {
         id: "wrong-token",
-        title: "Its token differs",
+        title: || msg!("deploy-mistake-wrong-token"),
         member: 2,
-        because: "The cluster ID is computed from the token and the list. Compare both flags with \
-            those of a working member.",
+        explanation: || msg!("deploy-mistake-wrong-token-explained"),
         make: |units| set(units, 2, "initial-cluster-token", "other-cluster"),
     },
     Mistake {
         id: "existing-too-early",
-        title: "State `existing` where there is no cluster yet",
+        title: || msg!("deploy-mistake-existing-too-early"),
         member: 0,
-        because: "It asks the others who belongs to the cluster, and nobody answers. All members of a \
-                  new cluster start as `new`.",
+        explanation: || msg!("deploy-mistake-existing-too-early-explained"),
         make: |units| set(units, 0, "initial-cluster-state", "existing"),
     },
     Mistake {
         id: "new-again",
-        title: "State `new` for a member that has lost its data",
+        title: || msg!("deploy-mistake-new-again"),
         member: 2,
-        because: "Its data is gone, and so is its record of the votes it cast, so it can’t simply \
-            rejoin. Run `etcdctl member remove` and `member add`, then start it with state \
-            `existing` and an empty data directory.",
+        explanation: || msg!("deploy-mistake-new-again-explained"),
         // The flags show no error, because they were correct earlier.
         make: |units| set(units, 2, "initial-cluster-state", "new"),
     },
     Mistake {
         id: "name-twice",
-        title: "The same name listed twice",
+        title: || msg!("deploy-mistake-name-twice"),
         member: 0,
-        because: "etcd treats two entries with the same name as one member with two URLs. Give \
-            each machine its own name.",
+        explanation: || msg!("deploy-mistake-name-twice-explained"),
         make: |units| {
             let second = units.get(1).map(|unit| unit.name().to_owned()).unwrap_or_default();
             let first = units.first().map(|unit| unit.name().to_owned()).unwrap_or_default();
@@ -93,9 +96,9 @@ pub const MISTAKES: [Mistake; 9] = [
     },
     Mistake {
         id: "url-twice",
-        title: "Two members with the same URL",
+        title: || msg!("deploy-mistake-url-twice"),
         member: 0,
-        because: "Someone copied the file and changed only the name.",
+        explanation: || msg!("deploy-mistake-url-twice-explained"),
         make: |units| {
             let url = |place: usize| {
                 let unit = units.get(place)?;
@@ -108,17 +111,16 @@ pub const MISTAKES: [Mistake; 9] = [
     },
     Mistake {
         id: "other-url",
-        title: "Its entry in the list differs from its advertised URL",
+        title: || msg!("deploy-mistake-other-url"),
         member: 0,
-        because: "A machine got a new address, but only one of the two flags was changed.",
+        explanation: || msg!("deploy-mistake-other-url-explained"),
         make: |units| move_to(units, "initial-advertise-peer-urls", "10.0.0.9"),
     },
     Mistake {
         id: "listen-at-a-name",
-        title: "A name in `--listen-peer-urls`",
+        title: || msg!("deploy-mistake-listen-at-a-name"),
         member: 0,
-        because: "A process listens on its machine’s IP addresses. Use names only in the flags \
-            that say `advertise`.",
+        explanation: || msg!("deploy-mistake-listen-at-a-name-explained"),
         make: |units| {
             let host = units.first().map(|unit| format!("{}.example", unit.name()));
             move_to(units, "listen-peer-urls", &host.unwrap_or_default());

@@ -10,7 +10,7 @@ mod judge;
 mod kubeadm;
 mod mistakes;
 
-pub use flags::{Flag, explain, flag_rows};
+pub use flags::explain;
 pub use judge::{Finding, Severity, check};
 pub use mistakes::{MISTAKES, Mistake};
 
@@ -39,8 +39,7 @@ impl Machine {
     }
 }
 
-/// Versions of etcd to choose from, the newest first: the newest patch of each line that is looked
-/// after.
+/// Versions of etcd to choose from, newest first: the latest patch of each maintained release.
 pub fn versions() -> impl Iterator<Item = &'static str> {
     let releases = Release::ALL.into_iter().rev().filter(|release| *release != Release::V3_5_1);
     releases.map(|release| release.ways().version)
@@ -65,15 +64,15 @@ impl State {
     }
 }
 
-/// When etcd forgets old revisions by itself. Kubernetes' API servers ask for that, most others don't,
-/// and their stores grow until they are full.
+/// Automatic compaction of old revisions. Kubernetes compacts its own store, but most clients
+/// don't, so their stores grow until they are full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Compaction {
     /// Never.
     Never,
-    /// What is older than an hour.
+    /// Removes revisions that are older than an hour.
     Hourly,
-    /// All but the last 10,000 revisions.
+    /// Keeps the last 10,000 revisions.
     ByRevision,
 }
 
@@ -133,7 +132,7 @@ pub struct Plan {
     pub state: State,
     /// Certificates. Without them, everyone who reaches a port can read and write everything.
     pub tls: Option<Tls>,
-    /// When old revisions are forgotten.
+    /// Automatic compaction.
     pub compaction: Compaction,
     /// Version of etcd, as in `3.7.4`.
     pub version: String,

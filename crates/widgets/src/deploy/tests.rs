@@ -21,7 +21,7 @@ fn accepts_good_plans() {
     }
     let [finding] = &Plan::default().findings()[..] else { panic!("more than one") };
     assert_eq!(finding.severity, Severity::Warning);
-    assert!(finding.text.starts_with("Without certificates"));
+    assert!(finding.text.to_string().starts_with("Without certificates"));
 }
 
 #[test]
@@ -38,23 +38,26 @@ fn warns_about_even_numbers_of_members() {
 fn rejects_values_that_are_unsafe_in_files() {
     type Change = fn(&mut Plan);
     let changes: [(&str, Change); 9] = [
-        ("the name", |plan| plan.machines[0].name = "n1 n2".to_owned()),
+        ("The name", |plan| plan.machines[0].name = "n1 n2".to_owned()),
         ("`10.0.0.1\"`", |plan| plan.machines[0].host = "10.0.0.1\"".to_owned()),
-        ("the token", |plan| plan.token = String::new()),
-        ("the version", |plan| plan.version = "latest".to_owned()),
+        ("The token", |plan| plan.token = String::new()),
+        ("The version", |plan| plan.version = "latest".to_owned()),
         ("can corrupt data", |plan| plan.version = "3.5.1".to_owned()),
-        ("the path `var/etcd`", |plan| plan.data_dir = "var/etcd".to_owned()),
-        ("the path `/etc/$HOME/ca`", |plan| {
+        ("The path `var/etcd`", |plan| plan.data_dir = "var/etcd".to_owned()),
+        ("The path `/etc/$HOME/ca`", |plan| {
             plan.tls = Some(Tls { ca: "/etc/$HOME/ca".to_owned(), ..Tls::default() });
         }),
-        ("It has the same peer URL as `n1`", |plan| plan.machines[1].host = "10.0.0.1".to_owned()),
+        ("`n2` and `n1` have the same peer URL", |plan| {
+            plan.machines[1].host = "10.0.0.1".to_owned()
+        }),
         ("Two members are called", |plan| plan.machines[1].name = "n1".to_owned()),
     ];
     for (text, change) in changes {
         let mut plan = Plan::default();
         change(&mut plan);
         let found = plan.findings();
-        let bad = |it: &Finding| it.severity == Severity::Error && it.text.contains(text);
+        let bad =
+            |it: &Finding| it.severity == Severity::Error && it.text.to_string().contains(text);
         assert!(found.iter().any(bad), "{text}: {found:#?}");
     }
 }
@@ -77,7 +80,7 @@ fn explains_compaction_that_never_happens() {
         units.truncate(1);
         units[0].set("auto-compaction-mode", mode);
         units[0].set("auto-compaction-retention", retention);
-        check(&units).iter().any(|it| it.text.contains(retention))
+        check(&units).iter().any(|it| it.text.to_string().contains(retention))
     };
     assert!(found("revision", "1h") && found("periodic", "1000"));
     assert!(!found("revision", "10000") && !found("periodic", "1h") && !found("periodic", "1"));
@@ -95,7 +98,7 @@ fn writes_every_flag_to_unit_files() {
         for (flag, value) in unit.flags() {
             assert!(service.contains(&format!("\n  --{flag}={value}")), "{service}");
             let explained = explain(flag).unwrap_or_else(|| panic!("{flag} is not explained"));
-            assert!(explained.text.matches('`').count().is_multiple_of(2), "{flag}");
+            assert!(explained.to_string().matches('`').count().is_multiple_of(2), "{flag}");
         }
         assert_eq!(Unit::parse(&unit.arguments().join(" ")), *unit);
     }
@@ -108,7 +111,7 @@ fn writes_every_flag_to_unit_files() {
     let unit =
         Unit::parse("ExecStart=etcd --name n1 \\\n  --client-cert-auth\nRestart=on-failure\n");
     assert_eq!(unit.arguments(), ["--name=n1", "--client-cert-auth=true"]);
-    assert_eq!(flag_rows().len(), units[0].flags().count());
+
     let service = plan.service(&units[0]);
     for line in [
         "ExecStart=/usr/local/bin/etcd \\\n  --name=n1 \\\n  --data-dir=/var/lib/etcd \\\n",
@@ -144,4 +147,17 @@ fn writes_a_service_per_member_to_the_compose_file() {
     let machine = |n| Machine::new(&format!("n{n}"), "10.0.0.1");
     let seven = Plan { machines: (1..=7).map(machine).collect(), ..Plan::default() };
     assert!(seven.compose().contains("127.0.0.1:62379:2379"));
+}
+
+#[test]
+fn explains_every_mistake() {
+    for mistake in MISTAKES {
+        assert!(!mistake.title().to_string().contains('`'), "an option can't show code");
+        let mut units = Plan::default().units();
+        mistake.make(&mut units);
+        let findings = check(&units).into_iter().map(|finding| finding.text);
+        for text in findings.chain([mistake.explanation()]).map(|text| text.to_string()) {
+            assert!(text.ends_with('.') && text.matches('`').count().is_multiple_of(2), "{text}");
+        }
+    }
 }

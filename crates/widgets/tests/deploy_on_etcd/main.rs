@@ -16,7 +16,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use widgets::deploy::{MISTAKES, Machine, Mistake, Plan, Severity, Tls, Unit, check, flag_rows};
+use widgets::deploy::{MISTAKES, Machine, Mistake, Plan, Severity, Tls, Unit, check};
 
 use certificates::FLAGS;
 use place::Place;
@@ -140,7 +140,9 @@ fn uses_only_flags_that_etcd_knows() {
     let help = Command::new("etcd").arg("--help").output().expect("etcd runs");
     let help = [help.stdout, help.stderr].concat();
     let help = String::from_utf8_lossy(&help);
-    for [flag, _] in flag_rows() {
+    let [_, with_every_flag] = plans();
+    for (name, _) in with_every_flag.units()[0].flags() {
+        let flag = format!("--{name}");
         let known = help.split_whitespace().any(|word| word == flag);
         assert!(known, "{flag} is not in etcd --help");
     }
