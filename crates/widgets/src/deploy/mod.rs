@@ -1,5 +1,5 @@
-//! Generates the configuration of a cluster on real machines: systemd units, files for kubeadm and a
-//! compose file, with an explanation of each flag, and common mistakes with etcd's messages.
+//! Generates the configuration of a cluster on real machines: systemd units, files for kubeadm and
+//! a compose file. It also explains each flag, and shows etcd's messages for common mistakes.
 //!
 //! A [`Plan`] has the fields of the form. It becomes one [`Unit`] per member, which holds only
 //! flags. These can be edited, read back from a file ([`Unit::parse`]), and [checked](check)
