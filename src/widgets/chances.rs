@@ -8,9 +8,9 @@ use gloo_timers::callback::Timeout;
 use sim::member::Micros;
 use widgets::chances::{Chances, Progress, Wanted};
 
+use crate::boot;
 use crate::chart::{ACCENT, Chart, Drawing, Mark, Tick, count_ticks};
 use crate::dom::{El, Slider, button, el};
-use crate::live;
 
 /// Maximum length of a time slice. The rest of the frame is left for drawing and input.
 const SLICE_MS: f64 = 12.0;
@@ -233,7 +233,7 @@ impl Panel {
     fn replay_slowest(&self) -> Option<()> {
         let state = self.state.borrow();
         let lines = self.slowest_script(state.simulation.as_ref()?)?;
-        live::act(&format!("reset\n{lines}"));
+        boot::act(&format!("reset\n{lines}"));
         Some(())
     }
 }

@@ -3,13 +3,14 @@
 use std::cell::Cell;
 
 use catalogue::t;
-use js_sys::{Function, Reflect};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     AbortController, AbortSignal, AddEventListenerOptions, Document, Element, Event, EventTarget,
     HtmlElement, HtmlInputElement, HtmlSelectElement, ResizeObserver, Window,
 };
+
+use crate::boot;
 
 /// The browser window.
 pub(crate) fn window() -> Option<Window> {
@@ -318,22 +319,10 @@ pub(crate) fn copy_button(label: String, text: impl Fn() -> String + 'static) ->
             let copied = result.as_string().as_deref() == Some("copied");
             shown.set_text(&if copied { t!("widget-copied") } else { t!("widget-copy-failed") });
         });
-        share("copy", &text().into(), &on_done);
+        boot::copy_text(&text(), on_done.unchecked_ref());
         let (element, label) = (element.clone(), label.clone());
         gloo_timers::callback::Timeout::new(2_500, move || element.set_text(&label)).forget();
     })
-}
-
-/// Downloads a text as a file.
-pub(crate) fn save(name: &str, text: &str) {
-    share("save", &name.into(), &text.into());
-}
-
-/// Calls a function of `static/shared/share.js` through the boot script.
-fn share(function: &str, first: &JsValue, second: &JsValue) -> Option<()> {
-    let lab = Reflect::get(&js_sys::global(), &"raftLab".into()).ok()?;
-    let share: Function = Reflect::get(&lab, &"share".into()).ok()?.dyn_into().ok()?;
-    share.call3(&lab, &function.into(), first, second).ok().map(drop)
 }
 
 /// Value of an attribute on the event's target, or on its nearest ancestor that has one.

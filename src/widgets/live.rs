@@ -1,76 +1,83 @@
-//! The session beside the prose, through two functions that the page's program gives to the boot file:
-//! one asks and is told as text (`src/app/bridge.rs` says which questions there are), one gives a line. That there is
-//! something new to be asked is said by an event: while time stands still, nothing runs here.
+//! Keeps widgets up to date with the lab's session.
+//!
+//! The lab announces changes, and each widget then asks for the data that it needs. There is no
+//! polling, so nothing runs here while the lab is paused.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
-use js_sys::{Function, Reflect};
+use lab_core::series::wire::{Answer, Question};
+use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
-use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Event, EventTarget};
 
-use crate::dom::{El, document};
+use crate::boot;
+use crate::dom::El;
 
-/// What the boot file calls on the document when the session is another than before.
-const NEWS: &str = "raft-lab:news";
-/// How long after that a widget looks: what changes more often cannot be read.
-const LOOK_MS: u32 = 250;
+/// Type of the events on [`NEWS`].
+const CHANGE: &str = "change";
+/// Delay between a change and the widget's refresh. Faster updates would be unreadable.
+const REFRESH_DELAY_MS: u32 = 250;
 
-fn function(name: &str) -> Option<(JsValue, Function)> {
-    let lab = Reflect::get(&js_sys::global(), &"raftLab".into()).ok()?;
-    let function = Reflect::get(&lab, &name.into()).ok()?.dyn_into().ok()?;
-    Some((lab, function))
+thread_local! {
+    /// Relays the lab's announcements as events, so that a closed panel can remove its listeners.
+    static NEWS: Option<EventTarget> = relay_news();
 }
 
-/// Gives the session a line, as if it had been typed. False while there is no session.
-pub(crate) fn act(line: &str) -> bool {
-    function("act").is_some_and(|(lab, act)| act.call1(&lab, &line.into()).is_ok())
-}
-
-/// Asks the session; `tell` hears the answer. False while there is no session.
-fn ask(question: &str, tell: impl FnOnce(String) + 'static) -> bool {
-    let Some((lab, ask)) = function("ask") else { return false };
-    let reply = Closure::once_into_js(move |answer: JsValue| {
-        tell(answer.as_string().unwrap_or_default());
+fn relay_news() -> Option<EventTarget> {
+    let target = EventTarget::new().ok()?;
+    let relay = target.clone();
+    let listener = Closure::<dyn Fn()>::new(move || {
+        let _ = Event::new(CHANGE).and_then(|event| relay.dispatch_event(&event));
     });
-    ask.call2(&lab, &question.into(), &reply).is_ok()
+    boot::on_news(listener.into_js_value().unchecked_ref());
+    Some(target)
 }
 
-/// Asks now, and whenever the page says that there is something new, as long as `seen` is in the page;
-/// `tell` hears every answer that is another than the one before.
-pub(crate) fn follow(
-    seen: &El,
-    question: &'static str,
-    tell: impl Fn(&str) + 'static,
-) -> Option<()> {
-    let last = Rc::new(RefCell::new(String::new()));
-    let (tell, this) = (Rc::new(tell), seen.clone());
-    let look = Rc::new(move || {
-        if !this.is_connected() {
-            return;
-        }
-        let (last, tell) = (last.clone(), tell.clone());
-        ask(question, move |answer| {
-            if *last.borrow() != answer {
-                tell(&answer);
-                *last.borrow_mut() = answer;
-            }
-        });
-    });
-    let waits = Rc::new(Cell::new(false));
-    let soon = move |ms| {
-        if !waits.replace(true) {
-            let (waits, look) = (waits.clone(), look.clone());
-            let then = move || {
-                waits.set(false);
-                look();
-            };
-            Timeout::new(ms, then).forget();
+/// Calls `show` with the session's current data, and again whenever that data changes, until
+/// `element` leaves the document.
+pub(crate) fn follow<A: Answer>(element: &El, show: impl Fn(&A) + 'static) -> Option<()> {
+    let decode = move |bytes: &[u8]| {
+        if let Some(answer) = A::decode(bytes) {
+            show(&answer);
         }
     };
-    // It is not in the page yet.
-    soon(0);
-    seen.mounted(|| {})?.listen(&document()?.into(), NEWS, move || soon(LOOK_MS));
+    follow_encoded(element, A::QUESTION, Box::new(decode))
+}
+
+/// A function that handles an encoded answer.
+type Handler = Box<dyn Fn(&[u8])>;
+
+/// The part of [`follow`] that isn't generic, so that it is compiled only once.
+fn follow_encoded(element: &El, question: Question, handler: Handler) -> Option<()> {
+    let previous = RefCell::new(Vec::new());
+    let reply = Closure::<dyn Fn(Vec<u8>)>::new(move |answer: Vec<u8>| {
+        if *previous.borrow() != answer {
+            handler(&answer);
+            previous.replace(answer);
+        }
+    });
+    let (reply, followed) = (reply.into_js_value(), element.clone());
+    let refresh = Rc::new(move || {
+        if followed.is_connected() {
+            boot::ask(&question.encode(), reply.unchecked_ref());
+        }
+    });
+    let is_scheduled = Rc::new(Cell::new(false));
+    let schedule = move |delay_ms| {
+        if !is_scheduled.replace(true) {
+            let (is_scheduled, refresh) = (is_scheduled.clone(), refresh.clone());
+            let run = move || {
+                is_scheduled.set(false);
+                refresh();
+            };
+            Timeout::new(delay_ms, run).forget();
+        }
+    };
+    // The caller has not added the element to the document yet.
+    schedule(0);
+    let news = NEWS.with(Clone::clone)?;
+    element.mounted(|| {})?.listen(&news, CHANGE, move || schedule(REFRESH_DELAY_MS));
     Some(())
 }

@@ -19,6 +19,7 @@
 )]
 
 mod availability;
+mod boot;
 mod chances;
 mod chart;
 mod dom;

@@ -10,8 +10,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::HtmlTextAreaElement;
 use widgets::people::{People, Touched, Value};
 
+use crate::boot;
 use crate::dom::{El, button, copy_button, el, labelled, select, unique_id};
-use crate::live;
 
 /// The widget's elements and state.
 struct Panel {
@@ -72,7 +72,7 @@ pub(crate) fn make() -> Option<El> {
     let actions = el("div|class=widget-actions").children([
         &copy_button(t!("people-copy"), move || copied.all_lines()),
         &button(&t!("people-store")).on_click(move || {
-            live::act(&put.all_lines());
+            boot::act(&put.all_lines());
         }),
         &reset,
     ]);

@@ -64,10 +64,9 @@ fn live_charts(root: El, plots: &'static [Plot]) -> Option<El> {
         }
         charts.push((chart, *show));
     }
-    live::follow(&root, "series", move |text| {
-        let Some(series) = Series::heard(text) else { return };
+    live::follow(&root, move |series: &Series| {
         for (chart, show) in &charts {
-            show(chart, &series);
+            show(chart, series);
         }
     });
     Some(root)

@@ -10,7 +10,8 @@ use widgets::deploy::{
     Compaction, MISTAKES, Machine, Mistake, Plan, Severity, State, Tls, Unit, explain, versions,
 };
 
-use crate::dom::{El, button, copy_button, el, labelled, save, select};
+use crate::boot::save_file;
+use crate::dom::{El, button, copy_button, el, labelled, select};
 
 /// Cluster sizes to choose from.
 const SIZES: [(&str, &str); 4] = [("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")];
@@ -137,7 +138,7 @@ impl Panel {
             &copy_button(t!("deploy-copy-file"), move || copied.shown_file()),
             &button(&t!("deploy-save-files")).on_click(move || units.save_units()),
             &button(&t!("deploy-save-compose"))
-                .on_click(move || save("compose.yaml", &compose.plan().compose())),
+                .on_click(move || save_file("compose.yaml", &compose.plan().compose())),
         ])
     }
 
@@ -197,7 +198,7 @@ impl Panel {
             } else {
                 format!("etcd-{name}.service")
             };
-            save(&name, &self.file_of(&plan, unit));
+            save_file(&name, &self.file_of(&plan, unit));
         }
     }
 

@@ -3,7 +3,7 @@
 //! A chart keeps a [`Series`], and calls [`Series::take`] before it draws. That reads only what is
 //! new, unless the session has changed its timeline. It never changes the session.
 
-mod wire;
+pub mod wire;
 
 use sim::{HistoryRecord, Outcome, span};
 

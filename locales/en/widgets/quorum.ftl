@@ -17,7 +17,7 @@ quorum-table-buttons = Crash and restart nodes
 quorum-table-crash = Crash { $node }
 quorum-table-restart = Restart { $node }
 
-## The status. $needed and $available are $quorum and $count as words.
+## The status. $needed is the quorum as a word, and $available is $count as a word.
 
 quorum-table-starting = The cluster is starting.
 quorum-table-too-few-running =
@@ -26,6 +26,12 @@ quorum-table-too-few-running =
         [one] Writes need { $needed } nodes, and only { $available } is running.
        *[other] Writes need { $needed } nodes, and only { $available } are running.
     }
+quorum-table-too-few-connected =
+    { $count ->
+        [1] Writes need { $needed } nodes, and none can reach another.
+       *[other] Writes need { $needed } nodes, and only { $available } can reach each other.
+    }
+quorum-table-enough-connected = { $count } of { $voters } nodes can reach each other, and writes need { $quorum }.
 quorum-table-enough-running =
     { $voters ->
         [one] The only node is running.

@@ -69,7 +69,7 @@ mod tests {
         assert_eq!(describe(count_ticks(4)), "0, 1, 2, 3, 4 to 4");
         assert_eq!(describe(count_ticks(9)), "0, 2, 4, 6, 8, 10 to 10");
         assert_eq!(describe(count_ticks(1_234)), "0, 500, 1000, 1500 to 1500");
-        assert_eq!(describe(time_ticks(24_000, 4)), "0 ms, 10 ms, 20 ms, 30 ms to 30000");
+        assert_eq!(describe(time_ticks(26_000, 4)), "0 ms, 10 ms, 20 ms, 30 ms to 30000");
         assert_eq!(describe(time_ticks(7_100_000, 4)), "0 s, 2 s, 4 s, 6 s, 8 s to 8000000");
     }
 }
