@@ -2,6 +2,7 @@
 // tap until it is closed. The pointer may move into the box, Tab leads into it, Escape closes it.
 
 import { element, targetOf } from "./dom.js";
+import { t } from "./words.js";
 
 const OPEN_MS = 150;
 const CLOSE_MS = 300;
@@ -46,7 +47,7 @@ function show(link) {
   shown = link;
   const word = new URL(link.href).hash.slice(1).replaceAll("-", " ");
   const text = element("span", { id: "meaning-text" }, link.dataset.meaning ?? "");
-  const way = element("a", { href: link.href }, "In the glossary");
+  const way = element("a", { href: link.href }, t("meaning-in-glossary"));
   box.replaceChildren(element("strong", {}, word), " ", text, " ", way);
   link.after(box);
   link.setAttribute("aria-describedby", text.id);

@@ -3,7 +3,7 @@
 
 import { all, element, find } from "./dom.js";
 import { copy, FRAGMENT_BYTES_MAX, pack, PREFIX, save, unpack } from "./share.js";
-import { loadWords } from "./words.js";
+import { loadWords, t } from "./words.js";
 
 const LINK = "#lesson=";
 // With this in its address, the page shows the lesson that this tab has stored. Links within a text replace the fragment.
@@ -21,7 +21,7 @@ const status = find(".lesson-mistakes");
 
 /** @param {unknown} error */
 function showMistake(error) {
-  status.textContent = `This lesson can’t be opened:\n${error instanceof Error ? error.message : error}`;
+  status.textContent = `${t("open-lesson-failed")}\n${error instanceof Error ? error.message : error}`;
 }
 
 /**
@@ -29,15 +29,17 @@ function showMistake(error) {
  * @returns {Promise<Rendered>}
  */
 async function render(files) {
-  if (files.reduce((sum, { size }) => sum + size, 0) > BYTES_MAX) throw new Error("it is larger than 2 MB");
-  status.textContent = "Opening the lesson…";
+  if (files.reduce((sum, { size }) => sum + size, 0) > BYTES_MAX) {
+    throw new Error(t("open-lesson-too-large", { size: BYTES_MAX / 1_000_000 }));
+  }
+  status.textContent = t("open-lesson-opening");
   const link = /** @type {HTMLLinkElement} */ (find("link[rel=renderer]"));
   let program;
   try {
     [program] = await Promise.all([import(link.href), loadWords("frame")]);
     await program.default({ module_or_path: new URL(link.dataset.program ?? "", document.baseURI) });
   } catch (cause) {
-    throw new Error("a part of this page could not be loaded: check your connection, and reload", { cause });
+    throw new Error(t("open-lesson-not-loaded"), { cause });
   }
   const contents = await Promise.all(files.map(async (file) => new Uint8Array(await file.arrayBuffer())));
   return JSON.parse(program.render(files.map(({ name }) => name), contents));
@@ -63,32 +65,32 @@ async function linkTo(file) {
 async function askedFor() {
   if (!location.hash.startsWith(LINK)) return location.search === READING ? sessionStorage.getItem(STORED) : null;
   const file = await unpack(PREFIX + location.hash.slice(LINK.length));
-  if (file === null) throw new Error("a part of the link is missing or was changed: ask for the lesson as a file");
+  if (file === null) throw new Error(t("open-lesson-link-damaged"));
   if (store(file)) history.replaceState(null, "", READING + location.hash);
   return file;
 }
 
-/** The buttons that hand a lesson on. @param {Rendered} lesson */
+/** The buttons that share a lesson. @param {Rendered} lesson */
 async function handOn({ file, data }) {
   const link = await linkTo(file);
   const said = element("span", { role: "status" });
-  const copying = element("button", { type: "button", className: "link" }, "Copy a link to this lesson");
+  const copying = element("button", { type: "button", className: "link" }, t("open-lesson-copy-link"));
   copying.addEventListener("click", () => {
-    if (link === null) said.textContent = "It’s too large for a link. Save it as a file.";
-    else copy(link, (outcome) => (said.textContent = outcome === "copied" ? "Copied." : "This page can’t use the clipboard."));
+    if (link === null) said.textContent = t("open-lesson-too-large-for-link");
+    else copy(link, (outcome) => (said.textContent = outcome === "copied" ? t("open-lesson-copied") : t("open-lesson-no-clipboard")));
   });
-  const saving = element("button", { type: "button", className: "link" }, "Save it as a file");
+  const saving = element("button", { type: "button", className: "link" }, t("open-lesson-save"));
   saving.addEventListener("click", () => save(`${data.id}.lesson.json`, file));
   return element("p", { className: "hand-on" }, copying, saving, said);
 }
 
-/** Makes this page the lesson's. @param {Rendered} lesson */
+/** Shows the lesson in this page. @param {Rendered} lesson */
 async function show(lesson) {
   const { article, foot, data, pictures } = lesson;
   // The renderer escapes all text, and refuses HTML.
   const { content } = element("template", { innerHTML: article + foot });
   for (const picture of all("img", content)) picture.setAttribute("src", pictures[picture.getAttribute("src") ?? ""]);
-  find(".eyebrow", content).textContent = `Not part of this course · about ${data.minutes} min`;
+  find(".eyebrow", content).textContent = t("open-lesson-eyebrow", { minutes: data.minutes });
   find("h1", content).after(await handOn(lesson));
   find(".lesson-foot .next", content).remove();
   find(".lesson-foot", content).before(find(".page-end"));
@@ -111,7 +113,7 @@ async function openChosen() {
   try {
     const { file } = await render(files);
     const address = store(file) ? READING : await linkTo(file);
-    if (address === null) throw new Error("this browser has no room for it");
+    if (address === null) throw new Error(t("open-lesson-no-room"));
     location.assign(address);
   } catch (error) {
     showMistake(error);

@@ -1,21 +1,23 @@
-// Opens the place for problems that the site's owner has named, with what helps to reproduce one.
+// Opens the site's address for problem reports, with the details that help to reproduce a problem.
 
 import { ask } from "./dialog.js";
 import { address, save } from "./share.js";
+import { t } from "./words.js";
 
 // Longer addresses are cut by some hosts.
 const ADDRESS_MAX = 6000;
 
 /**
- * What the reader did in the lab: a link to it, or a file if it is too long for one.
+ * The report's line about the session: a link, or the name of a saved file if the link would be too long.
  * @param {string} session
  * @param {string} place
  */
 async function attached(session, place) {
   const link = await address(session, place).catch(() => "");
-  if (link && link.length < ADDRESS_MAX) return link;
-  save("raft-lab-problem.lab", session);
-  return "please attach the file raft-lab-problem.lab, which was just saved";
+  if (link && link.length < ADDRESS_MAX) return t("report-lab", { link });
+  const file = "raft-lab-problem.lab";
+  save(file, session);
+  return t("report-lab-file", { file });
 }
 
 /**
@@ -23,11 +25,14 @@ async function attached(session, place) {
  * @param {string} place The name of this page in links.
  */
 export async function report(link, place) {
-  const lines = [`Page: ${place}`, `Release: ${link.dataset.report}`, `Browser: ${navigator.userAgent}`];
+  const lines = [
+    t("report-page", { page: place }),
+    t("report-release", { release: link.dataset.report ?? "" }),
+    t("report-browser", { browser: navigator.userAgent }),
+  ];
   const session = globalThis.raftLab?.kept(place);
-  const question = "The report can have a link to what you did in this lab, with every line that you typed.";
-  if (session && (await ask("Attach your lab?", question, "Attach it", "Leave it out"))) {
-    lines.push(`Lab: ${await attached(session, place)}`);
+  if (session && (await ask(t("report-attach-title"), t("report-attach-text"), t("report-attach"), t("report-leave-out")))) {
+    lines.push(await attached(session, place));
   }
   const body = encodeURIComponent(`\n\n${lines.join("\n")}`);
   const url = `${link.href}${link.href.includes("?") ? "&" : "?"}body=${body}`;

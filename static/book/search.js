@@ -4,6 +4,7 @@
 // Ranking is written by hand: a library such as MiniSearch would be the page's only npm package, for a hundred lines.
 
 import { all, element, find, targetOf } from "./dom.js";
+import { t } from "./words.js";
 
 const RESULTS_MAX = 10;
 const PER_PAGE_MAX = 3;
@@ -17,13 +18,13 @@ const SNIPPET_LETTERS = 130;
  * }} Section
  */
 
-/** What a word is worth in each part of a section. @type {[Part, number][]} */
+/** Weight of a match in each part of a section. @type {[Part, number][]} */
 const WEIGHTS = [["title", 8], ["heading", 6], ["text", 1]];
 const EXACT = 1.5;
 const WORD = /[\p{L}\p{N}]+/gu;
 
 /**
- * Letters without accents and capitals; as many as before, so that places stay the same.
+ * Removes accents and capitals. The length stays the same, so positions still match.
  * @param {string} text
  */
 const simplified = (text) =>
@@ -235,7 +236,7 @@ export function attach(form) {
     try {
       await loadIndex();
     } catch {
-      status.textContent = "Search could not be loaded.";
+      status.textContent = t("search-not-loaded");
       return;
     }
     if (mine !== latest) return;
@@ -244,11 +245,11 @@ export function attach(form) {
     list.replaceChildren(...sections.map((section, at) => option(section, query, `${list.id}-${at}`)));
     choose(-1);
     setOpen(sections.length > 0);
-    const count = sections.length === 1 ? "1 place" : `${sections.length} places`;
-    let message = `${count} found.`;
+    const count = sections.length;
+    let message = t("search-found", { count });
     if (text === "") message = "";
-    else if (sections.length === 0) message = `Nothing was found for “${text}”.`;
-    else if (correction) message = `Nothing was found for “${text}”; ${count} for “${correction}”.`;
+    else if (count === 0) message = t("search-nothing", { text });
+    else if (correction) message = `${t("search-nothing", { text })} ${t("search-corrected", { count, correction })}`;
     status.textContent = message;
     // For screen readers only, unless the list does not say it all.
     status.classList.toggle("hidden-text", text === "" || (sections.length > 0 && !correction));
@@ -309,18 +310,18 @@ export function open(way) {
     type: "search",
     autocomplete: "off",
     spellcheck: false,
-    placeholder: "Search lessons and glossary",
+    placeholder: t("search-field"),
     role: "combobox",
-    ariaLabel: "Search lessons and glossary",
+    ariaLabel: t("search-field"),
     ariaExpanded: "false",
     ariaAutoComplete: "list",
   });
   field.setAttribute("aria-controls", "found");
-  const list = element("div", { className: "search-results", id: "found", hidden: true, role: "listbox", ariaLabel: "Found" });
+  const list = element("div", { className: "search-results", id: "found", hidden: true, role: "listbox", ariaLabel: t("search-results") });
   const status = element("p", { className: "hidden-text", role: "status" });
   const form = element("form", { className: "search", role: "search" }, field, list, status);
-  const close = element("button", { className: "button", type: "button" }, "Close");
-  const dialog = element("dialog", { className: "search-window", ariaLabel: "Search" }, form, close);
+  const close = element("button", { className: "button", type: "button" }, t("dialog-close"));
+  const dialog = element("dialog", { className: "search-window", ariaLabel: t("search-title") }, form, close);
   close.addEventListener("click", () => dialog.close());
   document.body.append(dialog);
   attach(form);
@@ -328,7 +329,7 @@ export function open(way) {
     dialog.remove();
     way.focus();
   });
-  // A click beside it closes it.
+  // A click outside the dialog closes it.
   dialog.addEventListener("click", (event) => {
     if (targetOf(event) === dialog) dialog.close();
   });

@@ -3,12 +3,10 @@
 import { all, element } from "./dom.js";
 import * as progress from "./progress.js";
 import { copy, save } from "./share.js";
+import { t } from "./words.js";
 
 const FORMAT = "Raft Lab work";
 const VERSION = 1;
-
-/** @param {number} count */
-const goals = (count) => (count === 1 ? "1 goal" : `${count} goals`);
 
 /** @param {string} id */
 const titleOf = (id) => all(`.course [data-lesson="${id}"]`)[0]?.textContent ?? id;
@@ -23,13 +21,13 @@ function collect() {
       // Short lines survive forms and mail.
       if (run) runs.push({ lesson, goal, played: run.played, session: run.session.trimEnd().split("\n") });
     }
-    if (goals.some((goal) => !(goal in saved))) lacking.push(`“${titleOf(lesson)}”`);
+    if (goals.some((goal) => !(goal in saved))) lacking.push(t("work-lesson-title", { title: titleOf(lesson) }));
   }
   const played = runs.filter((run) => run.played).length;
   const sentences = [
-    runs.length === 0 ? "There is nothing to hand in yet. Reach a goal first." : `You have reached ${goals(runs.length)}. Your teacher can replay the lines that you ran.`,
-    played > 0 && `For ${goals(played)}, the page played the lines, and your teacher will see that.`,
-    lacking.length > 0 && `This browser doesn’t have your lines for some goals of ${lacking.join(", ")}. Reach them again to hand them in.`,
+    runs.length === 0 ? t("work-empty") : t("work-reached", { count: runs.length }),
+    played > 0 && t("work-played", { count: played }),
+    lacking.length > 0 && t("work-missing", { lessons: lacking.reduce((first, next) => t("list-comma", { first, next })) }),
   ];
   return { runs, about: sentences.filter(Boolean).join(" ") };
 }
@@ -37,19 +35,19 @@ function collect() {
 /** Opens the window in which the reader saves or copies the work. */
 export function handIn() {
   const { runs, about } = collect();
-  const heading = element("h2", { id: "work-title" }, "Hand in my work");
+  const heading = element("h2", { id: "work-title" }, t("work-title"));
   const name = element("input", { className: "field", required: true, pattern: ".*\\S.*", maxLength: 80, autocomplete: "name" });
   const status = element("p", { role: "status" });
-  const saving = element("button", { className: "button", disabled: runs.length === 0 }, "Save as a file");
+  const saving = element("button", { className: "button", disabled: runs.length === 0 }, t("work-save"));
   saving.dataset.kind = "first";
-  const copying = element("button", { className: "button", disabled: runs.length === 0 }, "Copy");
-  const close = element("button", { className: "button", type: "button" }, "Close");
+  const copying = element("button", { className: "button", disabled: runs.length === 0 }, t("work-copy"));
+  const close = element("button", { className: "button", type: "button" }, t("dialog-close"));
   const form = element(
     "form",
     {},
     heading,
     element("p", {}, about),
-    element("p", {}, element("label", {}, "Your name", name)),
+    element("p", {}, element("label", {}, t("work-name"), name)),
     element("p", { className: "confirm-ways" }, saving, copying, close),
     status,
   );
@@ -59,13 +57,13 @@ export function handIn() {
     const text = `${JSON.stringify({ format: FORMAT, version: VERSION, name: who, runs }, null, 1)}\n`;
     if (event.submitter === copying) {
       copy(text, (outcome) => {
-        status.textContent = outcome === "copied" ? "Copied." : "This page can’t use the clipboard. Save a file instead.";
+        status.textContent = outcome === "copied" ? t("work-copied") : t("work-no-clipboard");
       });
       return;
     }
     const file = `work-${who.toLowerCase().replaceAll(/[^\p{L}\p{N}]+/gu, "-")}.json`;
     save(file, text);
-    status.textContent = `Saved as ${file}. Give this file to your teacher.`;
+    status.textContent = t("work-saved", { file });
   });
   const dialog = element("dialog", { className: "confirm" }, form);
   dialog.setAttribute("aria-labelledby", heading.id);

@@ -1,6 +1,7 @@
-// A question in a window of its own.
+// A dialog that asks the reader to confirm something.
 
 import { element } from "./dom.js";
+import { t } from "./words.js";
 
 /**
  * Asks the reader; resolves to whether they agreed.
@@ -10,7 +11,7 @@ import { element } from "./dom.js";
  * @param {string} no
  * @returns {Promise<boolean>}
  */
-export function ask(title, text, yes, no = "Cancel") {
+export function ask(title, text, yes, no = t("dialog-cancel")) {
   const heading = element("h2", { id: "confirm-title" }, title);
   const cancel = element("button", { className: "button", value: "", autofocus: true }, no);
   const agree = element("button", { className: "button", value: "yes" }, yes);

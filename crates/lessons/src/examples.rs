@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use catalogue::t;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Deserialize;
 use toml::Spanned;
@@ -80,9 +81,10 @@ impl Examples {
 
     /// Menu of the sandbox's header: things to try, each with a button that plays it.
     pub fn menu_html(&self) -> String {
-        let mut out = String::from(
-            "<details class=\"menu things\"><summary class=\"button\">Try this</summary>\
-             <div class=\"menu-items lesson\" role=\"group\" aria-label=\"Things to try\">\n",
+        let (summary, label) = (escape(&t!("prose-examples")), escape(&t!("prose-examples-list")));
+        let mut out = format!(
+            "<details class=\"menu things\"><summary class=\"button\">{summary}</summary>\
+             <div class=\"menu-items lesson\" role=\"group\" aria-label=\"{label}\">\n",
         );
         for (Thing { title, text, .. }, script) in &self.things {
             let (title, text) = (escape(title), text_html(text));
@@ -97,9 +99,10 @@ impl Examples {
     pub fn word_html(&self, word: &str) -> Option<String> {
         let lines = self.words.get(word)?.text.trim_end();
         let address = utf8_percent_encode(lines, NON_ALPHANUMERIC);
+        let (run, copy) = (escape(&t!("prose-run-in-sandbox")), escape(&t!("prose-copy")));
         Some(format!(
-            "<p class=\"example\"><a href=\"sandbox.html#run={address}\">Run in the sandbox</a> \
-             <button type=\"button\" data-copy>Copy</button> <span role=\"status\"></span></p>\n{}",
+            "<p class=\"example\"><a href=\"sandbox.html#run={address}\">{run}</a> \
+             <button type=\"button\" data-copy>{copy}</button> <span role=\"status\"></span></p>\n{}",
             listing_html(lines)
         ))
     }

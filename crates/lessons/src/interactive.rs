@@ -1,18 +1,23 @@
 //! Widgets that a fenced block `widget NAME` can place. Their program is `src/widgets/`, which a
 //! page loads when one of them comes into view.
 
+use catalogue::t;
+
 use super::parts::escape;
 
+/// Formats a widget's title.
+type Title = fn() -> String;
+
 /// Names and titles of all widgets.
-const WIDGETS: [(&str, &str); 8] = [
-    ("table-and-documents", "The table and the documents"),
-    ("monte-carlo", "Ten thousand elections"),
-    ("quorum-table", "Your cluster in the table"),
-    ("availability", "How long a cluster has no quorum"),
-    ("service-generator", "Unit files for your own machines"),
-    ("chart-latency", "How long your writes took"),
-    ("chart-terms", "Terms and leaders"),
-    ("chart-writes", "How your writes ended"),
+const WIDGETS: [(&str, Title); 8] = [
+    ("table-and-documents", || t!("prose-widget-table-and-documents")),
+    ("monte-carlo", || t!("prose-widget-monte-carlo")),
+    ("quorum-table", || t!("prose-widget-quorum-table")),
+    ("availability", || t!("prose-widget-availability")),
+    ("service-generator", || t!("prose-widget-service-generator")),
+    ("chart-latency", || t!("prose-widget-chart-latency")),
+    ("chart-terms", || t!("prose-widget-chart-terms")),
+    ("chart-writes", || t!("prose-widget-chart-writes")),
 ];
 
 /// All names, for an error message.
@@ -21,8 +26,8 @@ pub(super) fn names() -> String {
 }
 
 /// Title of a widget; `None` if the name is unknown.
-pub(super) fn title(name: &str) -> Option<&'static str> {
-    WIDGETS.iter().find(|(known, _)| *known == name).map(|(_, title)| *title)
+pub(super) fn title(name: &str) -> Option<String> {
+    WIDGETS.iter().find(|(known, _)| *known == name).map(|(_, title)| title())
 }
 
 /// HTML for a widget. `plain` is the content to show until its program has loaded.

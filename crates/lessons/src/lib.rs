@@ -25,6 +25,8 @@ mod scaffold;
 mod schema;
 #[cfg(test)]
 mod tests;
+#[cfg(not(target_arch = "wasm32"))]
+mod wording;
 
 pub use check::{check, check_all, check_command, warnings};
 pub use course::{Course, colour, load_course, logo_type};
@@ -35,3 +37,5 @@ pub use parcel::Parcel;
 pub use parts::home_list_html;
 pub use print::{is_teachers_print, teachers_print};
 pub use scaffold::{new_lesson, new_short_lesson};
+#[cfg(not(target_arch = "wasm32"))]
+pub use wording::load_catalogue;

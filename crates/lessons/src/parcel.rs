@@ -7,6 +7,7 @@ use std::fs;
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use catalogue::t;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -21,8 +22,9 @@ const VERSION: u64 = 1;
 const BYTES_MAX: usize = 2_000_000;
 /// Maximum size of each text: about ten times that of a long lesson.
 const TEXT_BYTES_MAX: usize = 100_000;
-/// Marks that cost more to render than other text, and how often a text may have them.
-const MARKS_MAX: [(&str, &str, usize); 2] = [("$", "dollar signs", 1_000), ("![", "pictures", 100)];
+/// Maximum numbers of dollar signs and pictures in a text. Both are slow to render.
+const DOLLARS_MAX: usize = 1_000;
+const PICTURES_MAX: usize = 100;
 
 /// The sources of one lesson. All errors are texts for people, a line for each mistake.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,38 +82,37 @@ impl Parcel {
             }
         }
         if parcel.manifest.is_empty() || parcel.text.is_empty() {
-            return Err(
-                "a lesson needs both lesson.toml and en.md: choose them together".to_owned()
-            );
+            return Err(t!("parcel-incomplete"));
         }
         parcel.within_limits()
     }
 
     fn parse(text: &str) -> Result<Parcel, String> {
         if !text.contains(FORMAT) {
-            return Err("this isn't a lesson file".to_owned());
+            return Err(t!("parcel-unknown"));
         }
-        let damaged = |error| format!("the lesson file is damaged: {error}");
+        let damaged = |error: serde_json::Error| t!("parcel-damaged", error = error.to_string());
         let value: Value = serde_json::from_str(text).map_err(damaged)?;
         if value.get("version").and_then(Value::as_u64) > Some(VERSION) {
-            return Err("a newer version of Raft Lab packed this lesson".to_owned());
+            return Err(t!("parcel-newer"));
         }
         Parcel::deserialize(value).map_err(damaged)?.within_limits()
     }
 
     fn within_limits(self) -> Result<Parcel, String> {
-        for (name, text) in [("lesson.toml", &self.manifest), ("en.md", &self.text)] {
+        for (file, text) in [("lesson.toml", &self.manifest), ("en.md", &self.text)] {
             if text.len() > TEXT_BYTES_MAX {
-                return Err(format!("{name} is larger than {} kB", TEXT_BYTES_MAX / 1000));
+                return Err(t!("parcel-text-too-large", file, size = TEXT_BYTES_MAX / 1000));
             }
-            for (mark, what, most) in MARKS_MAX {
-                if text.matches(mark).count() > most {
-                    return Err(format!("{name} has more than {most} {what}"));
-                }
+            if text.matches('$').count() > DOLLARS_MAX {
+                return Err(t!("parcel-too-many-dollars", file, max = DOLLARS_MAX));
+            }
+            if text.matches("![").count() > PICTURES_MAX {
+                return Err(t!("parcel-too-many-pictures", file, max = PICTURES_MAX));
             }
         }
         if self.json().len() > BYTES_MAX {
-            return Err(format!("the packed lesson is larger than {} MB", BYTES_MAX / 1_000_000));
+            return Err(t!("parcel-too-large", size = BYTES_MAX / 1_000_000));
         }
         Ok(self)
     }
@@ -183,10 +184,10 @@ mod tests {
 
     #[test]
     fn refuses_what_is_too_large_or_too_new() {
-        assert_eq!(with_text(&"a".repeat(100_001)).unwrap_err(), "en.md is larger than 100 kB");
+        assert_eq!(with_text(&"a".repeat(100_001)).unwrap_err(), "en.md is larger than 100 kB.");
         assert!(with_text(&"$a".repeat(1_001)).unwrap_err().contains("dollar signs"));
         let newer = with_text("").unwrap().json().replace("\"version\": 1", "\"version\": 2");
-        assert!(Parcel::parse(&newer).unwrap_err().starts_with("a newer version"));
+        assert!(Parcel::parse(&newer).unwrap_err().starts_with("A newer version"));
     }
 
     #[test]

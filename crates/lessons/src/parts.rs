@@ -3,6 +3,7 @@
 
 use std::fmt::Write as _;
 
+use catalogue::t;
 use lab_core::lesson::{GoalData, GoalKind, Inline, LessonData, PredictionData, inline};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use script::parse_script;
@@ -68,10 +69,11 @@ fn hint_html(hint: &str) -> String {
         .map(|piece| match piece {
             Inline::Text(words) => escape(words),
             Inline::Code(code) if is_line(code) => {
-                let line = escape(code);
+                let (line, label) = (escape(code), escape(&t!("prose-run-line", line = code)));
+                let tip = escape(&t!("prose-run-line-tip"));
                 format!(
                     "{}<span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" \
-                     data-line=\"{line}\" aria-label=\"Run {line}\" title=\"Run it\"></button></span>",
+                     data-line=\"{line}\" aria-label=\"{label}\" title=\"{tip}\"></button></span>",
                     inline_code(code)
                 )
             }
@@ -102,10 +104,10 @@ fn flags_html(line: &str) -> String {
 
 /// Starts what appears once the prediction with this ID is answered or skipped.
 pub(super) fn spoiler_start_html(id: &str) -> String {
-    let id = escape(id);
+    let (id, label) = (escape(id), escape(&t!("prose-skip-question")));
     format!(
-        "<p class=\"skip-question\"><button type=\"button\" class=\"link\" data-skip=\"{id}\">Skip the \
-         question</button></p>\n<div data-after=\"{id}\">\n"
+        "<p class=\"skip-question\"><button type=\"button\" class=\"link\" data-skip=\"{id}\">\
+         {label}</button></p>\n<div data-after=\"{id}\">\n"
     )
 }
 
@@ -124,9 +126,9 @@ pub(super) fn example_html(text: &str, continued: bool) -> String {
     // typed together with the one before it.
     let by_hand = is_transcript(text) && !continued;
     buttons_html(&[
-        Some("data-run>Run"),
-        by_hand.then_some("data-type>Type it yourself"),
-        Some("data-copy>Copy"),
+        Some(("data-run", t!("prose-run"))),
+        by_hand.then(|| ("data-type", t!("prose-type"))),
+        copy_button(),
     ]) + &listing
 }
 
@@ -141,14 +143,21 @@ pub(super) fn code_html(code: &str, language: &str) -> String {
         "" => String::new(),
         name => format!(" data-language=\"{}\"", escape(name)),
     };
-    buttons_html(&[Some("data-copy>Copy")]) + &format!("<pre{name}><code>{code}</code></pre>\n")
+    buttons_html(&[copy_button()]) + &format!("<pre{name}><code>{code}</code></pre>\n")
 }
 
-/// Renders the buttons above a listing, each given by its attribute and its label.
-fn buttons_html(buttons: &[Option<&str>]) -> String {
+/// A button's attribute and label, or `None` to leave it out.
+type Button = Option<(&'static str, String)>;
+
+fn copy_button() -> Button {
+    Some(("data-copy", t!("prose-copy")))
+}
+
+/// Renders the buttons above a listing.
+fn buttons_html(buttons: &[Button]) -> String {
     let mut out = String::from("<p class=\"example\">");
-    for button in buttons.iter().flatten() {
-        let _ = write!(out, "<button type=\"button\" {button}</button> ");
+    for (attribute, label) in buttons.iter().flatten() {
+        let _ = write!(out, "<button type=\"button\" {attribute}>{}</button> ", escape(label));
     }
     out + "<span role=\"status\"></span></p>\n"
 }
@@ -180,25 +189,27 @@ pub(super) fn goals_html(data: &LessonData, goals: &[&GoalData], is_last: bool) 
     // The page fills these places later.
     let count = match goals.len() {
         1 => String::new(),
-        count => format!("{count} goals"),
+        count => escape(&t!("prose-goal-count", count)),
     };
+    let heading = escape(&t!("prose-goals"));
     let mut out = format!(
-        "<section class=\"goals\" data-goals><h2>Now do it <span class=\"goals-count\" \
+        "<section class=\"goals\" data-goals><h2>{heading} <span class=\"goals-count\" \
          role=\"status\">{count}</span></h2>\n<ol>\n"
     );
     for goal in goals {
         let (id, text) = (escape(&goal.id), text_html(&goal.text));
         let _ = write!(out, "<li data-goal=\"{id}\">{text}");
         if !goal.start.is_empty() {
-            let label = if data.scored { "Start" } else { "Open this cluster" };
+            let label =
+                escape(&if data.scored { t!("prose-goal-start") } else { t!("prose-goal-open") });
             let _ = write!(
                 out,
                 "<p class=\"own-cluster\"><a class=\"button\" href=\"#case={id}\">{label}</a></p>"
             );
         }
         for (at, hint) in goal.hints.iter().enumerate() {
-            let summary = if at == 0 { "Hint" } else { "Another hint" };
-            let hint = hint_html(hint);
+            let summary = if at == 0 { t!("prose-hint") } else { t!("prose-another-hint") };
+            let (summary, hint) = (escape(&summary), hint_html(hint));
             let _ = write!(out, "<details><summary>{summary}</summary><p>{hint}</p></details>");
         }
         if !goal.start.is_empty() {
@@ -212,18 +223,19 @@ pub(super) fn goals_html(data: &LessonData, goals: &[&GoalData], is_last: bool) 
         }
         out.push_str("</li>\n");
     }
-    // For the keyboard: many elements stand between them.
-    out.push_str(
-        "</ol>\n<button type=\"button\" class=\"hop\" data-hop>Go to the terminal</button>\n",
-    );
+    // A keyboard shortcut past the many elements between the goals and the terminal.
+    let hop = escape(&t!("prose-to-terminal"));
+    let _ = writeln!(out, "</ol>\n<button type=\"button\" class=\"hop\" data-hop>{hop}</button>");
     let has_own_clusters = goals.iter().any(|goal| !goal.start.is_empty());
     if !has_own_clusters {
         out.push_str(&solution_html(&solution_for(data, goals, is_last)));
     }
     if is_last {
-        out.push_str(
-            "<div class=\"goals-foot\"><p class=\"goals-done\" hidden>All done.</p>\
-             <span id=\"solution-host\"></span></div>\n",
+        let done = escape(&t!("prose-goals-done"));
+        let _ = writeln!(
+            out,
+            "<div class=\"goals-foot\"><p class=\"goals-done\" hidden>{done}</p>\
+             <span id=\"solution-host\"></span></div>",
         );
     }
     out + "</section>\n"
@@ -234,10 +246,10 @@ fn solution_html(lines: &[String]) -> String {
     if lines.is_empty() {
         return String::new();
     }
-    let buttons = buttons_html(&[Some("data-solve>Run"), Some("data-copy>Copy")]);
-    let listing = listing_html(&lines.join("\n"));
+    let buttons = buttons_html(&[Some(("data-solve", t!("prose-run"))), copy_button()]);
+    let (summary, listing) = (escape(&t!("prose-solution")), listing_html(&lines.join("\n")));
     format!(
-        "<details class=\"solution\"><summary>A solution</summary>{buttons}{listing}</details>\n"
+        "<details class=\"solution\"><summary>{summary}</summary>{buttons}{listing}</details>\n"
     )
 }
 
@@ -267,11 +279,11 @@ pub(super) fn solution_for(data: &LessonData, goals: &[&GoalData], is_last: bool
 }
 
 /// Renders a question with its answers. The explanation is hidden until an answer is chosen.
-/// Predictions and final questions differ only in their class.
-pub(super) fn choice_html(class: &str, prediction: &PredictionData) -> String {
-    let id = escape(&prediction.id);
+/// Predictions and final questions differ only in their class and label.
+pub(super) fn choice_html(class: &str, label: &str, prediction: &PredictionData) -> String {
+    let (id, label) = (escape(&prediction.id), escape(label));
     let mut out = format!(
-        "<fieldset class=\"{class}\" data-predict=\"{id}\"><legend>{}</legend>\n",
+        "<fieldset class=\"{class}\" data-predict=\"{id}\"><legend data-label=\"{label}\">{}</legend>\n",
         text_html(&prediction.question)
     );
     for (at, option) in prediction.options.iter().enumerate() {
@@ -283,7 +295,11 @@ pub(super) fn choice_html(class: &str, prediction: &PredictionData) -> String {
         );
     }
     let because = text_html(&prediction.because);
-    let _ = writeln!(out, "<p class=\"because\" hidden>{because}</p></fieldset>");
+    let (right, wrong) = (escape(&t!("prose-answer-right")), escape(&t!("prose-answer-wrong")));
+    let _ = writeln!(
+        out,
+        "<p class=\"because\" data-right=\"{right}\" data-wrong=\"{wrong}\" hidden>{because}</p></fieldset>"
+    );
     out
 }
 
@@ -301,14 +317,11 @@ impl Lesson {
     /// The article.
     pub fn article_html(&self) -> String {
         let data = &self.data;
-        let minutes = if data.minutes == 1 { "minute" } else { "minutes" };
+        let eyebrow =
+            t!("prose-eyebrow", number = data.number, minutes = data.minutes, steps = self.steps());
         format!(
-            "<article class=\"lesson\">\n\
-             <p class=\"eyebrow\">Lesson {} · about {} {minutes} · {}</p>\n\
-             <h1>{}</h1>\n{}</article>\n",
-            data.number,
-            data.minutes,
-            counted(self.steps(), "step"),
+            "<article class=\"lesson\">\n<p class=\"eyebrow\">{}</p>\n<h1>{}</h1>\n{}</article>\n",
+            escape(&eyebrow),
             escape(&data.title),
             self.body,
         )
@@ -317,27 +330,30 @@ impl Lesson {
     /// Navigation and progress.
     pub fn foot_html(&self) -> String {
         // On small screens only screen readers get the title, so the links keep their places.
-        let way = |class: &str, rel: &str, id: &str, title: &str| {
-            let title = escape(title);
-            let onward = if self.data.next.is_some() { "Next lesson" } else { "Finish" };
-            let word = if class == "back" { "Back" } else { onward };
+        let way = |class: &str, rel: &str, word: String, id: &str, title: &str| {
+            let (word, title) = (escape(&word), escape(title));
             format!(
                 "<a class=\"{class}\"{rel} href=\"{id}.html\" title=\"{title}\">\
                  <span class=\"way\">{word}</span> <span class=\"to\">{title}</span></a>\n"
             )
         };
         let back = match &self.data.previous {
-            Some(lesson) => way("back", " rel=\"prev\"", &lesson.id, &lesson.title),
-            None => way("back", "", "index", "All lessons"),
+            Some(lesson) => {
+                way("back", " rel=\"prev\"", t!("prose-back"), &lesson.id, &lesson.title)
+            }
+            None => way("back", "", t!("prose-back"), "index", &t!("prose-all-lessons")),
         };
         let next = match &self.data.next {
-            Some(lesson) => way("next", " rel=\"next\"", &lesson.id, &lesson.title),
-            None => way("next", "", "record", "What you have done"),
+            Some(lesson) => {
+                way("next", " rel=\"next\"", t!("prose-next"), &lesson.id, &lesson.title)
+            }
+            None => way("next", "", t!("prose-finish"), "record", &t!("prose-record")),
         };
         let steps = self.steps();
-        let steps_text = counted(steps, "step");
+        let steps_text = escape(&t!("prose-step-count", count = steps));
+        let label = escape(&t!("prose-lessons"));
         format!(
-            "<nav class=\"lesson-foot\" aria-label=\"Lessons\" data-lesson=\"{}\">\n\
+            "<nav class=\"lesson-foot\" aria-label=\"{label}\" data-lesson=\"{}\">\n\
              <div id=\"current-goal\"></div>{back}<span class=\"place\" data-steps=\"{steps}\">{steps_text}</span>\n{next}</nav>\n",
             escape(&self.data.id)
         )
@@ -362,7 +378,7 @@ pub fn home_list_html(lessons: &[Lesson]) -> String {
             let _ = writeln!(
                 out,
                 "<h3 class=\"part\">{title} <span data-part=\"{count}\">{}</span></h3>",
-                counted(count, "lesson")
+                escape(&t!("prose-lesson-count", count))
             );
         }
         out.push_str("<ol class=\"lessons\">\n");
@@ -374,19 +390,14 @@ pub fn home_list_html(lessons: &[Lesson]) -> String {
 
 fn home_item_html(lesson: &Lesson) -> String {
     let (data, steps) = (&lesson.data, lesson.steps());
-    let steps_text = counted(steps, "step");
+    let steps_text = escape(&t!("prose-step-count", count = steps));
+    let minutes = escape(&t!("prose-minutes", minutes = data.minutes));
     let id = escape(&data.id);
     format!(
         "<li data-lesson=\"{id}\"><a href=\"{id}.html\">{}</a> \
-         <span class=\"minutes\">{} min · <span data-steps=\"{steps}\">{steps_text}</span></span>\
+         <span class=\"minutes\">{minutes} · <span data-steps=\"{steps}\">{steps_text}</span></span>\
          <p>{}</p></li>\n",
         escape(&data.title),
-        data.minutes,
         text_html(&data.summary)
     )
-}
-
-/// `1 step`, `2 steps`.
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

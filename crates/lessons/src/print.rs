@@ -5,26 +5,32 @@
 use std::fmt::Write as _;
 use std::{fs, io};
 
+use catalogue::t;
+
 use super::lesson::Lesson;
 use super::parts::{escape, listing_html};
 
 const STYLE: &str = include_str!("print.css");
+/// Identifies the page in any wording.
+const GENERATOR: &str = "<meta name=\"generator\" content=\"lab lessons print\">";
 
 /// Renders the page.
 ///
 /// # Errors
 /// A picture cannot be read.
 pub fn teachers_print(title: &str, lessons: &[Lesson]) -> io::Result<String> {
-    let title = escape(title);
+    let (tab, about) = (escape(&t!("teacher-title", course = title)), escape(&t!("teacher-about")));
+    let (title, another) = (escape(title), escape(&t!("teacher-another-solution")));
     let mut out = format!(
-        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\
+        "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">{GENERATOR}\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
-         <title>{title}: solutions and answers</title><style>\n{STYLE}</style></head>\n\
-         <body><main><h1>{title}</h1><p>For teachers: with hints, solutions and answers.</p>\n<ol>\n"
+         <title>{tab}</title><style>\n{STYLE}</style></head>\n\
+         <body><main><h1>{title}</h1><p>{about}</p>\n<ol>\n"
     );
     for Lesson { data, .. } in lessons {
-        let (id, title, minutes) = (&data.id, escape(&data.title), data.minutes);
-        let _ = writeln!(out, "<li><a href=\"#{id}\">{title}</a>, {minutes} min</li>");
+        let (id, title) = (&data.id, escape(&data.title));
+        let minutes = escape(&t!("prose-minutes", minutes = data.minutes));
+        let _ = writeln!(out, "<li><a href=\"#{id}\">{title}</a>, {minutes}</li>");
     }
     out.push_str("</ol>\n");
     for lesson in lessons {
@@ -35,7 +41,7 @@ pub fn teachers_print(title: &str, lessons: &[Lesson]) -> io::Result<String> {
             let _ = write!(out, "<{}>{text}", for_paper(tag, lesson, lessons)?);
         }
         for solution in lesson.solutions.iter().skip(1) {
-            let _ = write!(out, "<h2>Another solution</h2>{}", listing_html(solution.text.trim()));
+            let _ = write!(out, "<h2>{another}</h2>{}", listing_html(solution.text.trim()));
         }
         out.push_str("</section>\n");
     }
@@ -44,9 +50,10 @@ pub fn teachers_print(title: &str, lessons: &[Lesson]) -> io::Result<String> {
 
 /// Whether this is the start of a page from [`teachers_print`].
 pub fn is_teachers_print(start: &str) -> bool {
-    start.starts_with("<!doctype html>")
-        && start.contains(": solutions and answers</title>")
-        && start.contains("</h1><p>For teachers: with hints, solutions and answers.</p>")
+    // Pages from earlier releases don't name their generator.
+    let is_old = start.contains(": solutions and answers</title>")
+        && start.contains("</h1><p>For teachers: with hints, solutions and answers.</p>");
+    start.starts_with("<!doctype html>") && (start.contains(GENERATOR) || is_old)
 }
 
 /// Changes the inside of a tag: nothing is hidden, and names are unique in the whole course.

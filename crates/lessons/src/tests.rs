@@ -391,9 +391,9 @@ fn renders_complete_html_and_escapes_text() {
     for piece in [
         "<p class=\"eyebrow\">Lesson 1 · about 3 minutes · 6 steps</p>\n<h1>First &lt;things&gt;</h1>",
         "<p class=\"claim\">The store is at revision 2.</p>",
-        "<fieldset class=\"predict\" data-predict=\"how\"><legend>How many of three may fail?",
+        "<fieldset class=\"predict\" data-predict=\"how\"><legend data-label=\"Predict first\">How many of three may fail?",
         "<input type=\"radio\" name=\"predict-how\" value=\"1\"> <span>One</span>",
-        "<fieldset class=\"predict check\" data-predict=\"two\"><legend>And how many of two?",
+        "<fieldset class=\"predict check\" data-predict=\"two\"><legend data-label=\"Check yourself\">And how many of two?",
         "<section class=\"goals\" data-goals><h2>Now do it <span class=\"goals-count\" role=\"status\">3 goals",
         "<li data-goal=\"write\">Write <code>joe</code>.<details><summary>Hint</summary>",
         "<summary>Another hint</summary><p><code>crash n1</code><span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" data-line=\"crash n1\"",

@@ -25,7 +25,7 @@ pub(crate) fn pack(site: &Site<'_>) -> Result<Vec<u8>> {
     Ok(zip.finish()?.into_inner())
 }
 
-/// The start of a file in an archive, if that is an archive and has the file.
+/// Reads the start of a file in a ZIP archive. `None` if the archive is invalid or lacks the file.
 pub(crate) fn unpack(archive: File, name: &str) -> Option<String> {
     let (mut archive, mut start) = (ZipArchive::new(archive).ok()?, Vec::new());
     archive.by_name(name).ok()?.take(START_BYTES).read_to_end(&mut start).ok()?;

@@ -15,7 +15,7 @@ const HEADING: &str = "# Files that `lab site build` wrote here, and may replace
 /// Every page of a site has this near its start.
 const PAGE_MARK: &str = "<html lang=\"en\" data-course=\"";
 
-/// What earlier builds wrote into a folder.
+/// The files that earlier builds wrote into a folder.
 struct Earlier {
     /// Fingerprints from [`LIST`].
     listed: BTreeMap<String, u64>,
@@ -61,11 +61,11 @@ fn content_hash(content: &[u8]) -> u64 {
 }
 
 impl Site<'_> {
-    /// The files in a folder that [`Site::write`] would replace, although no build wrote them as
-    /// they are now. Empty files don't count.
+    /// The files in a folder that [`Site::write`] would replace, and that no build wrote or that
+    /// were edited since. Empty files don't count.
     ///
     /// # Errors
-    /// A folder stands where the site has a file, or the other way round.
+    /// A folder has the name of one of the site's files, or a file has the name of one of its folders.
     pub fn foreign_files(&self, folder: &Path) -> Result<Vec<String>> {
         let earlier = Earlier::read(folder);
         let mut foreign = Vec::new();
@@ -102,7 +102,7 @@ impl Site<'_> {
             listed.insert(name.clone(), content_hash(&content));
             Ok(())
         });
-        // After an error, too: the next build must know the files that this one wrote.
+        // Write the list even after an error: the next build must know the files that this one wrote.
         let mut list = HEADING.to_owned();
         for (name, hash) in listed {
             let _ = writeln!(list, "{hash:016x} {name}");

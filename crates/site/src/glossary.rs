@@ -1,41 +1,25 @@
-//! The page of all words that the lessons explain, each with the lessons that use it.
+//! The glossary's page: each term with its meaning, an example, and the lessons that use it.
 
-use std::fmt::Write as _;
+use anyhow::Result;
+use minijinja::{Value, context};
 
-use lessons::{Examples, Lesson};
+use super::Content;
+use super::pages::lesson_link;
+use super::template::{markup, render};
 
-use super::escape;
-
-/// The article, complete before any script runs.
-pub(crate) fn article(
-    terms: &[(String, String)],
-    lessons: &[Lesson],
-    examples: &Examples,
-) -> String {
-    let mut out = format!(
-        "<article class=\"lesson glossary\">\n<p class=\"eyebrow\">{} words</p>\n<h1>Glossary</h1>\n\
-         <p>The words of the lessons, as etcd and Raft use them.</p>\n<dl>\n",
-        terms.len()
-    );
-    for (term, meaning) in terms {
-        let example = examples.word_html(term);
-        let (term, meaning) = (escape(term), escape(meaning));
-        let word = term.replace('-', " ");
-        let _ = write!(out, "<div id=\"{term}\"><dt>{word}</dt><dd>{meaning}");
-        let mark = format!("href=\"glossary.html#{term}\"");
-        let places: Vec<String> = lessons
-            .iter()
-            .filter(|lesson| lesson.article_html().contains(&mark))
-            .map(|lesson| {
-                let (id, title) = (escape(&lesson.data.id), escape(&lesson.data.title));
-                format!("<a href=\"{id}.html\">{title}</a>")
-            })
-            .collect();
-        if !places.is_empty() {
-            let _ = write!(out, "<span class=\"used\">In {}</span>", places.join(" · "));
+/// Renders the article. It is complete without scripts.
+pub(crate) fn article(content: &Content) -> Result<String> {
+    let term = |(id, meaning): &(String, String)| {
+        let link = format!("href=\"glossary.html#{id}\"");
+        let lessons = content.lessons.iter().filter(|it| it.article_html().contains(&link));
+        context! {
+            id => id.as_str(),
+            word => id.replace('-', " "),
+            meaning => meaning.as_str(),
+            lessons => lessons.map(lesson_link).collect::<Value>(),
+            example => markup(content.examples.word_html(id).unwrap_or_default()),
         }
-        out += &example.unwrap_or_default();
-        out.push_str("</dd></div>\n");
-    }
-    out + "</dl>\n</article>\n"
+    };
+    let terms: Value = content.terms.iter().map(term).collect();
+    render(include_str!("../text/glossary.html"), context! { terms, count => content.terms.len() })
 }

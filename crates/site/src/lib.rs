@@ -1,7 +1,7 @@
 //! Writes a course as a static site: the lessons' text, a first picture of each cluster, search,
 //! glossary and previews, put into the built page.
 //!
-//! It refuses to know where the site is published, and how the page is compiled. Raft Lab's own
+//! It doesn't know where the site is published, or how the page is compiled. Raft Lab's own
 //! pages are made by this crate, too, when Trunk builds them (`xtask/src/pages/`).
 //!
 //! Start reading at [`Site::of`].
@@ -10,11 +10,11 @@
 mod archive;
 mod folder;
 mod glossary;
-mod head;
 mod look;
 mod offline;
 mod pages;
 mod preview;
+mod publisher;
 #[cfg(feature = "publish")]
 mod raster;
 mod releases;
@@ -30,14 +30,15 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use catalogue::Catalogue;
 use lessons::{
-    Course, Examples, Lesson, LessonError, load_all, load_course, load_examples, load_glossary,
+    Course, Examples, Lesson, LessonError, load_all, load_catalogue, load_course, load_examples,
+    load_glossary,
 };
 
-pub use head::Publisher;
 pub use preview::{figure, is_figure};
+pub use publisher::Publisher;
 pub use scorm::Scorm;
 pub use shell::{Shell, TEMPLATE, fingerprint};
 pub use template::{attribute, tags};
@@ -47,15 +48,14 @@ use preview::Painter;
 #[cfg(not(feature = "publish"))]
 use {unpublished as archive, unpublished as raster};
 
-/// Whom a site is written for.
+/// The intended users of a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Audience {
-    /// Its readers, whose browsers keep it for later.
+    /// Readers. Their browsers store the site for offline use.
     Readers,
-    /// Its author, who wants to see each change at once: without previews for shared links, and
-    /// nothing is kept.
+    /// An author, who wants to see each change at once. No link previews and no offline copy.
     Author,
-    /// A learning platform, whose pages are neither shared nor kept.
+    /// A learning platform. No link previews and no offline copy.
     Platform,
 }
 
@@ -75,7 +75,7 @@ impl Content {
     /// # Errors
     /// All errors in its files.
     pub fn read(folder: &Path) -> Result<Content, Vec<LessonError>> {
-        words::read(folder)?.with(|| Content::read_lessons(folder))
+        load_catalogue(folder)?.with(|| Content::read_lessons(folder))
     }
 
     fn read_lessons(folder: &Path) -> Result<Content, Vec<LessonError>> {
@@ -94,21 +94,21 @@ impl Content {
         })
     }
 
-    /// Its lessons, in order.
+    /// The course's lessons, in order.
     pub fn lessons(&self) -> &[Lesson] {
         &self.lessons
     }
 
-    /// Its settings.
+    /// The course's settings.
     pub fn course(&self) -> &Course {
         &self.course
     }
 }
 
-/// A course as a site: what the built page does not have yet.
+/// A course as a site: the built page, and the files that are generated for the course.
 pub struct Site<'a> {
     shell: &'a Shell,
-    /// Files by their addresses from the top of the site.
+    /// Generated files, by their paths from the site's root.
     files: BTreeMap<String, Vec<u8>>,
 }
 
@@ -136,8 +136,8 @@ impl Site<'_> {
         let mut files = BTreeMap::new();
         let template = styled(shell, course, &mut files)?;
         let words = words::publish(&content.catalogue, &mut files);
-        let template = template::fill(&template, "<!--words-->", &words)?;
-        let pages = Pages { template: &template, content, publisher };
+        ensure!(template.contains("{{ main }}"), "the built page is from another release");
+        let pages = Pages { template: &template, words: &words, content, publisher };
         let painter = match audience {
             Audience::Readers => Some(Painter::new(shell)?),
             Audience::Author | Audience::Platform => None,
@@ -202,7 +202,7 @@ impl Site<'_> {
     }
 }
 
-/// The template with the course's own colour, in a style sheet that has it.
+/// Adds a style sheet with the course's colour, and returns the template that links to it.
 fn styled(shell: &Shell, course: &Course, files: &mut BTreeMap<String, Vec<u8>>) -> Result<String> {
     let template = shell.template();
     let Some(rules) = look::style(course) else { return Ok(template.to_owned()) };

@@ -1,31 +1,26 @@
-//! How a course looks: its name and logo in the header, its icon, its colour.
+//! How a course looks: its logo, its colour and its web app manifest.
 
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use catalogue::t;
 use lessons::{Course, colour, logo_type};
 use serde_json::{Value, json};
 
-use super::escape;
-
-/// Where the logo stands in the site, without its extension.
+/// Address of the logo in the site, without its extension.
 const LOGO: &str = "icons/course-logo";
-/// The mark and the icons of Raft Lab.
-const MARK: &str = include_str!("../text/mark.html");
-const ICONS: &str = "<link rel=\"icon\" href=\"icons/raft-lab.svg\" type=\"image/svg+xml\">\n  \
-                     <link rel=\"apple-touch-icon\" href=\"icons/apple-touch-icon.png\">";
-/// What installs the page as an application.
+/// The web app manifest.
 pub(crate) const MANIFEST: &str = "icons/raft-lab.webmanifest";
 
-/// Least contrast between text and its background.
+/// Minimum contrast between text and its background.
 const CONTRAST: f64 = 4.5;
 
-/// What a theme has instead of Raft Lab's accent.
+/// A theme that the course's accent must be readable in.
 struct Theme {
     /// Selector and media query, as in `static/css/tokens.css`.
     rule: [&'static str; 2],
     paper: [u8; 3],
-    /// What the accent is mixed with until it can be read.
+    /// Colour that is mixed into the accent until it is readable.
     ink: [u8; 3],
 }
 
@@ -36,11 +31,11 @@ const DARK: Theme = Theme {
     paper: [0x18, 0x1c, 0x27],
     ink: [0xff, 0xff, 0xff],
 };
-/// For readers who chose it.
+/// The dark theme when a reader selects it.
 const CHOSEN_DARK: Theme = Theme { rule: ["screen", ":root[data-theme=\"dark\"]"], ..DARK };
 
 /// Address of the course's logo in the site.
-fn logo(course: &Course) -> Option<String> {
+pub(crate) fn logo(course: &Course) -> Option<String> {
     let name = course.logo.as_ref()?.get_ref();
     let (_, extension) = name.rsplit_once('.')?;
     Some(format!("{LOGO}.{extension}"))
@@ -58,33 +53,21 @@ pub(crate) fn logo_file(course: &Course, folder: &Path) -> Result<Option<(String
     Ok(Some((address, content)))
 }
 
-/// Logo and title, for the header.
-pub(crate) fn brand(course: &Course) -> String {
-    let mark = logo(course).map_or(MARK.trim_end().to_owned(), |address| {
-        format!("<img class=\"brand-mark\" src=\"{address}\" height=\"28\" alt=\"\">")
-    });
-    format!("{mark}\n      <span>{}</span>", escape(&course.title))
+/// The course's description, or the default one.
+pub(crate) fn about(course: &Course) -> String {
+    course.about.clone().unwrap_or_else(|| t!("site-about"))
 }
 
-/// Links to the icons of browser tabs and home screens.
-pub(crate) fn icons(course: &Course) -> String {
-    let Some(address) = logo(course) else { return ICONS.to_owned() };
-    let kind = logo_type(&address).unwrap_or_default();
-    format!("<link rel=\"icon\" href=\"{address}\" type=\"{kind}\">")
-}
-
-/// The description of the site as an application.
+/// Writes the course's name, description and logo into the web app manifest.
 ///
 /// # Errors
-/// The manifest is no JSON object.
+/// The manifest isn't a JSON object.
 pub(crate) fn manifest(course: &Course, text: &str) -> Result<String> {
     let mut manifest: Value = serde_json::from_str(text).context(MANIFEST)?;
-    let fields = manifest.as_object_mut().context("the manifest is no object")?;
+    let fields = manifest.as_object_mut().context("the manifest isn't a JSON object")?;
     fields.insert("name".to_owned(), json!(course.title));
     fields.insert("short_name".to_owned(), json!(course.title));
-    if let Some(about) = &course.about {
-        fields.insert("description".to_owned(), json!(about));
-    }
+    fields.insert("description".to_owned(), json!(about(course)));
     if let Some(address) = logo(course) {
         let kind = logo_type(&address).unwrap_or_default();
         let icon = json!([{ "src": format!("../{address}"), "sizes": "any", "type": kind }]);
@@ -93,8 +76,7 @@ pub(crate) fn manifest(course: &Course, text: &str) -> Result<String> {
     Ok(serde_json::to_string_pretty(&manifest)? + "\n")
 }
 
-/// Rules that give links and buttons the course's colour, darker or lighter where it could not be
-/// read.
+/// CSS that gives links and buttons the course's colour, darkened or lightened for enough contrast.
 pub(crate) fn style(course: &Course) -> Option<String> {
     let accent = colour(course.accent.as_ref()?.get_ref())?;
     let mut css = String::new();
@@ -121,11 +103,11 @@ fn readable(accent: [u8; 3], theme: &Theme) -> [u8; 3] {
     mixed.find(|&it| contrast(it, theme.paper) >= CONTRAST).unwrap_or(theme.ink)
 }
 
-/// Mixes two colours; `share` is that of the second.
+/// Mixes two colours; `share` is the proportion of the second.
 fn mix(one: [u8; 3], other: [u8; 3], share: f64) -> [u8; 3] {
     let part = |one: u8, other: u8| f64::from(one) * (1.0 - share) + f64::from(other) * share;
     let [(r, s), (g, h), (b, c)] = [(one[0], other[0]), (one[1], other[1]), (one[2], other[2])];
-    // Between 0 and 255, as both are.
+    // A mix of two bytes is between 0 and 255.
     [part(r, s).round() as u8, part(g, h).round() as u8, part(b, c).round() as u8]
 }
 
@@ -153,18 +135,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_accent_can_be_read() {
+    fn every_accent_gets_enough_contrast() {
         for accent in [[255, 255, 0], [0, 0, 0], [255; 3], [0x2f, 0x5b, 0xd0], [128, 0, 32]] {
             for theme in [&LIGHT, &DARK] {
                 let readable = readable(accent, theme);
                 assert!(contrast(readable, theme.paper) >= CONTRAST, "{accent:?}: {readable:?}");
             }
         }
-        assert_eq!(readable([0x2f, 0x5b, 0xd0], &LIGHT), [0x2f, 0x5b, 0xd0], "it is left as it is");
+        assert_eq!(
+            readable([0x2f, 0x5b, 0xd0], &LIGHT),
+            [0x2f, 0x5b, 0xd0],
+            "a readable accent is unchanged"
+        );
     }
 
     #[test]
-    fn contrast_is_that_of_the_standard() {
+    fn contrast_matches_wcag() {
         assert!((contrast([0; 3], [255; 3]) - 21.0).abs() < 0.01);
         assert!((contrast([0x77; 3], [255; 3]) - 4.48).abs() < 0.01);
     }

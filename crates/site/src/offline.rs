@@ -6,9 +6,9 @@ use anyhow::Result;
 
 use super::template::fill;
 
-/// The file that gets the list.
+/// File name of the service worker.
 pub(crate) const WORKER: &str = "service-worker.js";
-/// Pictures of pages for shared links, which no page shows.
+/// Folder of the link previews. No page shows them, so they aren't stored offline.
 const PREVIEWS: &str = "icons/";
 
 /// Writes the site's files and their common fingerprint into the service worker.
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lists_what_pages_load_and_names_each_change() {
+    fn lists_offline_files_and_fingerprints_their_content() {
         let list = |content: u64| {
             let files = [
                 (WORKER, 1),

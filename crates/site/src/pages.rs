@@ -1,13 +1,17 @@
 //! The pages of a site, and how each becomes HTML.
 
 use anyhow::{Context, Result, anyhow};
-use lessons::{Course, Lesson, home_list_html};
+use catalogue::t;
+use lessons::{Course, Lesson, home_list_html, logo_type};
+use minijinja::{Value, context};
 use picture::PictureOf;
 
-use super::head::Publisher;
 use super::preview::Painter;
-use super::template::{alone, awaiting_lesson, fill, postpone_scripts, without_lab};
-use super::{Content, escape, fingerprint, glossary, look, releases};
+use super::publisher::Publisher;
+use super::template::{
+    awaiting_lesson, embedded, markup, postpone_scripts, render, without_program,
+};
+use super::{Content, fingerprint, glossary, look, releases};
 
 /// Pages that are not lessons.
 const HOME: &str = "index";
@@ -22,38 +26,31 @@ const HOME_TEXT: &str = include_str!("../text/home.html");
 const SANDBOX_TEXT: &str = include_str!("../text/sandbox.html");
 const RECORD_TEXT: &str = include_str!("../text/record.html");
 const OPEN_TEXT: &str = include_str!("../text/open-lesson.html");
+const EMBED_TEXT: &str = include_str!("../text/embed.html");
 
-/// What stands in the place of prose in an embedded lab: a name for those who hear it, and a host for the way out.
-const EMBED_MAIN: &str = "<h1 class=\"hidden-text\">Raft Lab</h1><div id=\"way-out\"></div>";
-/// The sentence below the heading of a course that does not say what it is about.
-const ABOUT: &str = "Lessons with a real Raft cluster beside the text. It runs in your browser.";
-
-/// What differs from page to page.
+/// The content of one page.
 pub(crate) struct Page {
     /// The file's name without `.html`.
     pub(crate) name: String,
-    /// What the program shows beside it.
     view: View,
     /// The document's title.
     title: String,
     /// One sentence for search engines and previews.
     description: String,
-    /// The prose.
+    /// The text, as HTML.
     main: String,
-    /// The file that the prose is written in, from the folder of the course, if there is any.
+    /// Path of the text's source file, relative to the course's folder.
     source: Option<String>,
-    /// The lesson's data, as JSON.
-    data: String,
 }
 
-/// What the program shows beside a page's text.
+/// The kind of lab beside a page's text.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum View {
     Home,
     Sandbox,
     Embed,
     Lesson,
-    /// Nothing: the page is text alone.
+    /// No lab: the page has only text.
     Text,
 }
 
@@ -72,6 +69,8 @@ impl View {
 /// Makes the pages of a course.
 pub(crate) struct Pages<'a> {
     pub(crate) template: &'a str,
+    /// HTML that loads the catalogue.
+    pub(crate) words: &'a str,
     pub(crate) content: &'a Content,
     pub(crate) publisher: &'a Publisher,
 }
@@ -81,70 +80,39 @@ impl Pages<'_> {
         &self.content.course
     }
 
-    /// All pages, without what they share.
+    /// The content of all pages.
     ///
     /// # Errors
-    /// A text has lost a mark.
+    /// A template is invalid.
     pub(crate) fn all(&self) -> Result<Vec<Page>> {
         let lessons = &self.content.lessons;
-        let title = &self.course().title;
-        let terms = glossary::article(&self.content.terms, lessons, &self.content.examples);
-        let record = fill(RECORD_TEXT, "<!--record:lessons-->", &home_list_html(lessons))?;
-        let text = |name: &str, heading: &str, description: &str, main: String| Page {
+        let course = &self.course().title;
+        let page = |name: &str, heading: String, description: String, main: String| Page {
             name: name.to_owned(),
             view: View::Text,
-            title: format!("{heading} · {title}"),
-            description: description.to_owned(),
+            title: t!("site-title", page = heading, course),
+            description,
             main,
             source: None,
-            data: "null".to_owned(),
         };
+        let text =
+            |template| render(template, context! { lessons => markup(home_list_html(lessons)) });
+        let sandbox =
+            page(SANDBOX, t!("site-sandbox"), t!("site-sandbox-description"), text(SANDBOX_TEXT)?);
+        let embed = page(EMBED, String::new(), t!("site-embed-description"), text(EMBED_TEXT)?);
+        let terms = glossary::article(self.content)?;
+        let terms = page(GLOSSARY, t!("site-glossary"), t!("site-glossary-description"), terms);
         let mut pages = vec![
             self.home()?,
-            Page {
-                view: View::Sandbox,
-                ..text(
-                    SANDBOX,
-                    "Sandbox",
-                    "One to seven Raft nodes with an etcd-like store, to be played with.",
-                    SANDBOX_TEXT.to_owned(),
-                )
-            },
-            Page {
-                view: View::Embed,
-                title: title.clone(),
-                ..text(
-                    EMBED,
-                    "",
-                    "A real Raft cluster, to be embedded in a page of yours.",
-                    EMBED_MAIN.to_owned(),
-                )
-            },
-            Page {
-                source: self.source("glossary.toml"),
-                ..text(
-                    GLOSSARY,
-                    "Glossary",
-                    "The words of Raft and etcd in a sentence or two each: quorum, term, revision and the rest.",
-                    terms,
-                )
-            },
-            text(
-                RECORD,
-                "What you have done",
-                "The lessons that you have done, on a page to print, and what to read next.",
-                record,
-            ),
-            text(
-                OPEN,
-                "Open a lesson",
-                "Open a lesson from a link or a file.",
-                OPEN_TEXT.to_owned(),
-            ),
-            text(
+            Page { view: View::Sandbox, ..sandbox },
+            Page { view: View::Embed, title: course.clone(), ..embed },
+            Page { source: self.source("glossary.toml"), ..terms },
+            page(RECORD, t!("prose-record"), t!("site-record-description"), text(RECORD_TEXT)?),
+            page(OPEN, t!("open-lesson-title"), t!("open-lesson-description"), text(OPEN_TEXT)?),
+            page(
                 RELEASES,
-                "Releases of etcd",
-                "What differs between etcd 3.5, 3.6 and 3.7, and between a real etcd and the one in this lab.",
+                t!("site-releases"),
+                t!("site-releases-description"),
                 releases::article()?,
             ),
         ];
@@ -152,7 +120,7 @@ impl Pages<'_> {
         Ok(pages)
     }
 
-    /// The name of a file that a course may have, if it has it.
+    /// The name of an optional file, if the course has that file.
     fn source(&self, name: &str) -> Option<String> {
         self.content.folder.join(name).exists().then(|| name.to_owned())
     }
@@ -160,27 +128,26 @@ impl Pages<'_> {
     fn home(&self) -> Result<Page> {
         let course = self.course();
         let lessons = &self.content.lessons;
-        let headline = course.headline.as_ref().unwrap_or(&course.title);
-        let about = course.about.as_deref().unwrap_or(ABOUT);
-        let first = lessons.first().context("there is no lesson")?;
-        let marks = [
-            ("<!--course:headline-->", escape(headline)),
-            ("<!--course:about-->", escape(about)),
-            ("<!--home:first-->", first_lesson(first)),
-            ("<!--home:lessons-->", home_list_html(lessons)),
-        ];
-        let fill_next = |html: String, (mark, text): &(&str, String)| fill(&html, mark, text);
+        let about = look::about(course);
+        let first = &lessons.first().context("there is no lesson")?.data;
+        let values = context! {
+            headline => course.headline.as_deref().unwrap_or(&course.title),
+            about => about.as_str(),
+            first_id => first.id.as_str(),
+            first_title => first.title.as_str(),
+            first_minutes => first.minutes,
+            lessons => markup(home_list_html(lessons)),
+        };
         Ok(Page {
             name: HOME.to_owned(),
             view: View::Home,
             title: match &course.headline {
-                Some(headline) => format!("{}: {headline}", course.title),
+                Some(headline) => t!("site-home-title", course = course.title, headline),
                 None => course.title.clone(),
             },
-            description: about.to_owned(),
-            main: marks.iter().try_fold(HOME_TEXT.to_owned(), fill_next)?,
+            description: about,
+            main: render(HOME_TEXT, values)?,
             source: self.source("course.toml"),
-            data: "null".to_owned(),
         })
     }
 
@@ -188,57 +155,64 @@ impl Pages<'_> {
         Page {
             name: lesson.data.id.clone(),
             view: View::Lesson,
-            title: format!("{} · {}", lesson.data.title, self.course().title),
-            // Texts of a lesson may hold code between backticks; a description is plain.
+            title: t!("site-title", page = lesson.data.title, course = self.course().title),
+            // A summary can have code between backticks, but a description is plain text.
             description: lesson.data.summary.replace('`', ""),
             main: lesson.article_html(),
             source: Some(format!("{}/en.md", lesson.folder)),
-            data: lesson.data_json(),
         }
     }
 
-    /// The whole page.
+    /// Renders the whole page.
     ///
     /// # Errors
-    /// Its lesson's set-up cannot be run, or the template has lost a mark.
+    /// Its lesson's set-up cannot be run, or the template is invalid.
     pub(crate) fn html(&self, page: &Page) -> Result<String> {
-        let html = self.filled(page).with_context(|| format!("{}.html", page.name))?;
+        let html = self.render(page).with_context(|| format!("{}.html", page.name))?;
         match page.view {
-            View::Embed => alone(&html),
+            View::Embed => embedded(&html),
             View::Text if page.name == OPEN => awaiting_lesson(&html),
-            View::Text => without_lab(&html),
+            View::Text => without_program(&html),
             View::Home | View::Sandbox | View::Lesson => postpone_scripts(&html),
         }
     }
 
-    /// The template with everything of this page.
-    fn filled(&self, page: &Page) -> Result<String> {
-        let (course, publisher) = (self.course(), self.publisher);
+    /// Renders the template from `index.html`.
+    fn render(&self, page: &Page) -> Result<String> {
+        let (course, publisher, lessons) = (self.course(), self.publisher, &self.content.lessons);
         let lesson = self.lesson_of(page);
         let picture = picture::first_picture(self.picture(page));
         let picture = picture.map_err(|error| anyhow!("its first picture: {error}"))?;
-        let main = page.main.clone() + &self.end(page);
-        let main = main + &lesson.map(Lesson::foot_html).unwrap_or_default();
-        let has_picture = lesson.is_some() || page.view == View::Home;
-        let head =
-            publisher.head(&course.title, &page.name, has_picture, &page.title, &page.description);
-        let storage = course.storage.as_ref().map(|name| name.get_ref().as_str());
-        let marks = [
-            ("data-course=\"\"", format!("data-course=\"{}\"", storage.unwrap_or_default())),
-            ("data-view=\"home\"", format!("data-view=\"{}\"", page.view.name())),
-            ("<!--lesson:title-->", escape(&page.title)),
-            ("<!--lesson:description-->", escape(&page.description)),
-            ("<!--head-->", head),
-            ("<!--icons-->", look::icons(course)),
-            ("<!--brand-->", look::brand(course)),
-            ("<!--course-->", self.menu(page)),
-            ("<!--lesson:data-->", page.data.clone()),
-            ("<!--lesson:main-->", main),
-            ("<!--first-picture-->", picture),
-        ];
-        marks
-            .iter()
-            .try_fold(self.template.to_owned(), |html, (mark, text)| fill(&html, mark, text))
+        let logo = look::logo(course);
+        // Both name their files after the files' content, so this identifies the build.
+        let build = fingerprint([self.template, self.words].concat().as_bytes()) >> 40;
+        let values = context! {
+            course => course.title.as_str(),
+            storage => course.storage.as_ref().map_or("", |name| name.get_ref().as_str()),
+            logo_type => logo.as_deref().and_then(logo_type),
+            logo,
+            lessons => lessons.iter().map(lesson_link).collect::<Value>(),
+            count => lessons.len(),
+            examples => markup(self.content.examples.menu_html()),
+            url => publisher.url.as_deref(),
+            edit_url => publisher.edit_url.as_deref(),
+            report_url => publisher.report_url.as_deref(),
+            release => format!("{}-{build:06x}", env!("CARGO_PKG_VERSION")),
+            words => markup(self.words),
+            name => page.name.as_str(),
+            view => page.view.name(),
+            has_lab => page.view != View::Text || page.name == OPEN,
+            awaits_lesson => page.name == OPEN,
+            title => page.title.as_str(),
+            description => page.description.as_str(),
+            source => page.source.as_ref().map(|path| format!("{}{path}", publisher.source_folder)),
+            main => markup(&page.main),
+            picture => markup(picture),
+            number => lesson.map(|lesson| lesson.data.number),
+            foot => markup(lesson.map(Lesson::foot_html).unwrap_or_default()),
+            data => markup(lesson.map_or("null".to_owned(), Lesson::data_json)),
+        };
+        render(self.template, values)
     }
 
     fn lesson_of(&self, page: &Page) -> Option<&Lesson> {
@@ -263,80 +237,26 @@ impl Pages<'_> {
             Some(lesson) => {
                 let data = &lesson.data;
                 let count = self.content.lessons.len();
-                let label = format!("{course} · lesson {} of {count}", data.number);
-                (lesson.picture.text.as_str(), label, data.title.as_str())
+                let label = t!("site-preview-label", course, number = data.number, count);
+                (lesson.picture.text.as_str(), label, data.title.clone())
             }
             None if page.view == View::Home => {
-                (TWO_LEADERS, course.clone(), "Two leaders. One of them is wrong.")
+                (TWO_LEADERS, course.clone(), t!("site-preview-home"))
             }
             None => return Ok(None),
         };
         let stage = picture::share_picture(self.picture(page), lines);
         let stage = stage.map_err(|error| anyhow!("the picture of {}: {error}", page.name))?;
-        let text = "Try it yourself: a real Raft cluster runs in this page.";
-        painter.draw(&label, title, text, &stage).map(Some)
-    }
-
-    /// What stands below the prose of most pages: where to look things up, what is kept of the
-    /// reader, the source and the release.
-    fn end(&self, page: &Page) -> String {
-        if matches!(page.view, View::Sandbox | View::Embed) {
-            return String::new();
-        }
-        let glossary = match page.view {
-            View::Text => "<a href=\"index.html\">All lessons</a>",
-            _ => "<a href=\"glossary.html\">Glossary</a>",
-        };
-        let id = if page.view == View::Lesson { escape(&page.name) } else { String::new() };
-        let source = page.source.as_ref().map(|path| self.publisher.source(path));
-        // The template's names of files change with their content.
-        let build = fingerprint(self.template.as_bytes()) >> 40;
-        let release = self.publisher.release(&format!("{}-{build:06x}", env!("CARGO_PKG_VERSION")));
-        format!(
-            "<footer class=\"page-end\">\n<details class=\"kept\" data-kept=\"{id}\">\
-             <summary>Your progress</summary>\
-             <p>Kept in this browser and nowhere else.</p></details>\n\
-             <p>{glossary} {}</p>\n<p>{release}</p>\n</footer>\n",
-            source.unwrap_or_default()
-        )
-    }
-
-    /// The menu of lessons, and the way to the sandbox. On a lesson's page it says which one is open.
-    fn menu(&self, page: &Page) -> String {
-        let lessons = &self.content.lessons;
-        let name = self.lesson_of(page).map_or("Lessons".to_owned(), |here| {
-            format!("Lesson {} of {}", here.data.number, lessons.len())
-        });
-        let links: String = lessons
-            .iter()
-            .map(|lesson| {
-                let (id, title) = (escape(&lesson.data.id), escape(&lesson.data.title));
-                let current =
-                    if lesson.data.id == page.name { " aria-current=\"page\"" } else { "" };
-                format!("<li data-lesson=\"{id}\"><a href=\"{id}.html\"{current}>{title}</a></li>")
-            })
-            .collect();
-        let sandbox = match page.view {
-            View::Sandbox => self.content.examples.menu_html(),
-            _ => "<a class=\"button\" href=\"sandbox.html\">Sandbox</a>".to_owned(),
-        };
-        format!(
-            "<details class=\"menu\"><summary class=\"button\">{name}</summary>\
-             <ol class=\"menu-items\">{links}</ol></details>\n{sandbox}"
-        )
+        painter.draw(&label, &title, &t!("site-preview-text"), &stage).map(Some)
     }
 }
 
-/// The way into the course, which leads to where one was once one was anywhere.
-fn first_lesson(lesson: &Lesson) -> String {
-    let (id, title) = (escape(&lesson.data.id), escape(&lesson.data.title));
-    let minutes = lesson.data.minutes;
-    format!(
-        "<a class=\"resume\" href=\"{id}.html\" title=\"{title}\">Start lesson 1 ({minutes} min)</a>"
-    )
+/// A lesson's `id` and `title`, for a link in a template.
+pub(crate) fn lesson_link(lesson: &Lesson) -> Value {
+    context! { id => lesson.data.id.as_str(), title => lesson.data.title.as_str() }
 }
 
-/// Lines that lead to the picture of the home page.
+/// Script for the home page's preview picture.
 const TWO_LEADERS: &str = "until leader
 transfer n2
 until leader is n2
@@ -346,3 +266,65 @@ until leaders = 2
 advance 400ms
 etcdctl --endpoints=n2 put name joe &
 advance 28ms";
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    /// Renders pages of Raft Lab's own course from `index.html`.
+    fn rendered<const N: usize>(publisher: &Publisher, names: [&str; N]) -> [String; N] {
+        let content = Content::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../lessons"));
+        let template = include_str!("../../../index.html");
+        let pages = Pages { template, words: "", content: &content.unwrap(), publisher };
+        let all = pages.all().unwrap();
+        names.map(|name| pages.render(all.iter().find(|page| page.name == name).unwrap()).unwrap())
+    }
+
+    #[track_caller]
+    fn check(html: &str, present: &[&str], absent: &[&str]) {
+        for piece in present {
+            assert!(html.contains(piece), "{piece}\nis not in\n{html}");
+        }
+        for piece in absent {
+            assert!(!html.contains(piece), "{piece}\nis in\n{html}");
+        }
+    }
+
+    #[test]
+    fn each_kind_of_page_has_only_its_own_parts() {
+        let names = ["elections", GLOSSARY, EMBED, OPEN, SANDBOX];
+        let [lesson, glossary, embed, open, sandbox] = rendered(&Publisher::default(), names);
+        let source = "<span>Source of this page: <code>04-elections/en.md</code></span>";
+        check(
+            &lesson,
+            &["Lesson 4 of ", "elections.html\" aria-current=", "data-kept=\"elections\"", source],
+            &["og:image", "og:url", "canonical", "data-report"],
+        );
+        check(&glossary, &["<span class=\"used\">In <a "], &["id=\"lab\"", "#lab", "share-host"]);
+        check(&embed, &["id=\"way-out\""], &["<header", "class=\"skip\"", "<footer"]);
+        check(&open, &["\"The lab\" hidden>", "\"#lab\" hidden>", "<code>en.md</code>"], &[]);
+        check(&sandbox, &["Try this", "<a href=\"index.html\">lessons</a>"], &["<footer"]);
+    }
+
+    #[test]
+    fn pages_link_to_the_publishers_addresses() {
+        let lookup = |name: &str| match name {
+            "RAFT_LAB_URL" => Some("https://example.org/lab".to_owned()),
+            "RAFT_LAB_EDIT_URL" => Some("https://example.org/edit/".to_owned()),
+            _ => Some("mailto:me@example.org".to_owned()),
+        };
+        let publisher = Publisher::read(lookup, &Course::default()).unwrap();
+        let [home, lesson] =
+            rendered(&publisher.with_source_folder("lessons/"), [HOME, "elections"]);
+        check(&home, &["rel=\"canonical\" href=\"https://example.org/lab/\""], &[]);
+        let links = [
+            "rel=\"canonical\" href=\"https://example.org/lab/elections.html\"",
+            "og:image\" content=\"https://example.org/lab/icons/elections.png\"",
+            "href=\"https://example.org/edit/lessons/04-elections/en.md\"",
+            "<a href=\"mailto:me@example.org\" data-report=\"",
+        ];
+        check(&lesson, &links, &[]);
+    }
+}

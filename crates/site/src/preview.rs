@@ -25,7 +25,7 @@ impl Painter {
     /// Reads the page's fonts.
     ///
     /// # Errors
-    /// One is missing, or cannot be read.
+    /// A font is missing, or cannot be read.
     pub(crate) fn new(shell: &Shell) -> Result<Painter> {
         Ok(Painter { raster: Raster::new(shell)?, style: style(&colours(TOKENS)) })
     }
@@ -53,6 +53,7 @@ impl Painter {
 }
 
 /// The first picture of an embedded lab and its sentence, as an SVG file in the light theme.
+/// Its words come from the current catalogue.
 ///
 /// # Errors
 /// The script cannot be run.
@@ -84,7 +85,7 @@ pub fn is_figure(start: &str) -> bool {
         && start.contains(".node-disc")
 }
 
-/// The left side: a label, the title, and a text below it.
+/// Renders the picture's left side: a label, the title, and a text below it.
 fn words(label: &str, title: &str, text: &str) -> String {
     let title = lines(title, TITLE_LETTERS);
     let text = lines(text, TEXT_LETTERS);

@@ -17,7 +17,7 @@ impl Raster {
     /// Reads the page's fonts.
     ///
     /// # Errors
-    /// One is missing, or cannot be read.
+    /// A font is missing, or cannot be read.
     pub(crate) fn new(shell: &Shell) -> Result<Raster> {
         let mut fonts = Database::new();
         for name in FONTS {

@@ -1,15 +1,14 @@
-//! The page on what differs between releases of etcd, and between etcd and the lab: the readers' part
+//! The page about the differences between releases of etcd, and between etcd and the lab: the readers' part
 //! of `docs/etcd.md`.
 
 use anyhow::{Context, Result};
 use pulldown_cmark::{Options, Parser, html};
 
-/// The file.
 const SOURCE: &str = include_str!("../../../docs/etcd.md");
-/// What follows is for people who change the lab.
+/// Heading that starts the developers' part of the file.
 const FOR_DEVELOPERS: &str = "\n## What was compared\n";
 
-/// The page's text.
+/// Renders the page's text.
 ///
 /// # Errors
 /// The file has no part for readers.
@@ -27,7 +26,7 @@ fn readers_part(text: &str) -> Result<String> {
     })?;
     let mut body = String::new();
     html::push_html(&mut body, Parser::new_ext(text, Options::ENABLE_TABLES));
-    // Wide tables scroll, for those without a mouse too. Their corner is not a heading.
+    // Wide tables must scroll with the keyboard, too. An empty corner cell isn't a heading.
     let body = body
         .replace("<table>", "<table tabindex=\"0\">")
         .replace("<th></th>", "<td></td>")
@@ -40,7 +39,7 @@ mod tests {
     use super::readers_part;
 
     #[test]
-    fn has_the_part_for_readers() {
+    fn renders_only_the_readers_part() {
         let text = "# A\n\n| | b |\n|---|---|\n| c | d |\n\n## What was compared\n\nMore.\n";
         let html = readers_part(text).expect("a part for readers");
         assert!(html.contains("<h1>A</h1>") && html.contains("<th scope=\"col\">b</th>"), "{html}");

@@ -1,10 +1,16 @@
 // The start page of a SCORM package: reports the goals that the reader reaches in its frame to the learning platform.
 //
-// The frame's element is all that the course knows of it. `data-reader` keeps readers on one computer apart
-// (`storage.js`). `data-progress` has what the platform knew, and `raft-lab:progress` says what is new (`progress.js`).
+// The course and this page communicate only through the frame's element. `data-reader` separates readers who share a
+// computer (`storage.js`). `data-progress` has the progress that the platform stored, and the event `raft-lab:progress`
+// reports new progress (`progress.js`).
 
-/** @type {{ version: "1.2" | "2004", goals: { lesson: string, goal: string, key: string }[] }} */
-const { version, goals } = JSON.parse(document.getElementById("course")?.textContent ?? "");
+/**
+ * @type {{
+ *   version: "1.2" | "2004", goals: { lesson: string, goal: string, key: string }[],
+ *   words: { notSaved: string, unreachable: string },
+ * }}
+ */
+const { version, goals, words } = JSON.parse(document.getElementById("course")?.textContent ?? "");
 const frame = /** @type {HTMLIFrameElement} */ (document.querySelector("iframe"));
 const note = /** @type {HTMLElement} */ (document.querySelector("[role=alert]"));
 
@@ -14,7 +20,7 @@ const NAMES = is2004
   : { api: "API", calls: "LMS", end: "Finish", core: "cmi.core", reader: "student_id", place: "lesson_location", status: "lesson_status" };
 
 /**
- * The platform's functions, in this window or in one around it.
+ * Finds the platform's API in this window or in one of its parents.
  * @param {Window | null | undefined} from
  * @returns {Record<string, (...given: string[]) => unknown> | undefined}
  */
@@ -35,7 +41,7 @@ const call = (/** @type {string} */ name, /** @type {string[]} */ ...given) => S
 const get = (/** @type {string} */ name) => call("GetValue", name);
 const set = (/** @type {string} */ name, /** @type {string | number} */ value) => call("SetValue", name, String(value));
 
-/** The keys of the goals that are reached. They stay reached, also when the reader resets a lesson. @type {Set<string>} */
+/** The keys of the goals that are reached. They stay reached even if the reader resets a lesson. @type {Set<string>} */
 const reached = new Set();
 /** The IDs of the platform's objectives, in its order. @type {string[]} */
 const objectives = [];
@@ -66,10 +72,10 @@ function commit() {
   const clock = [seconds / 3600, (seconds / 60) % 60, seconds % 60].map((part) => String(Math.floor(part)).padStart(2, "0"));
   set(`${NAMES.core}.session_time`, is2004 ? `PT${seconds}S` : clock.join(":"));
   isSaved = call("Commit", "") === "true";
-  note.textContent = isSaved ? "" : "Your learning platform didn’t save your goals. Check your connection. The course will try again.";
+  note.textContent = isSaved ? "" : words.notSaved;
 }
 
-/** Reads what the platform knows of the reader, and returns the page to go on with. */
+/** Reads the reader's progress from the platform, and returns the page to continue on. */
 function resume() {
   const isFirst = get(`${NAMES.core}.entry`) === "ab-initio";
   const keys = isFirst ? [] : get("cmi.suspend_data").split(" ");
@@ -120,6 +126,6 @@ if (call("Initialize", "") === "true") {
   follow();
   frame.src = `${page}.html`;
 } else {
-  note.textContent = `This course can’t reach your learning platform (SCORM ${version}), so your goals won’t be reported.`;
+  note.textContent = words.unreachable;
   frame.src = "index.html";
 }

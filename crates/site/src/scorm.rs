@@ -7,12 +7,14 @@ use std::fmt::Write as _;
 use std::fs::File;
 
 use anyhow::{Result, ensure};
+use catalogue::t;
+use minijinja::context;
 use serde_json::json;
 
-use super::template::fill;
+use super::template::{markup, render};
 use super::{Content, Site, archive, escape, fingerprint};
 
-/// No lesson's page has an underscore in its name.
+/// The start page. Its name can't clash with a lesson's, which never has an underscore.
 const START: &str = "scorm_start.html";
 /// SCORM 1.2 stores 4,096 characters for a reader, and a goal takes eight of them.
 const GOALS_MAX: usize = 500;
@@ -27,7 +29,7 @@ pub enum Scorm {
 }
 
 impl Scorm {
-    /// Its name: `1.2` or `2004`.
+    /// The version's name: `1.2` or `2004`.
     pub fn name(self) -> &'static str {
         match self {
             Scorm::V1_2 => "1.2",
@@ -40,7 +42,7 @@ impl Scorm {
     /// # Errors
     /// The course has too many goals, or a file cannot be read.
     pub fn package(self, mut site: Site<'_>, content: &Content) -> Result<Vec<u8>> {
-        site.add(START, self.start_page(content)?.into_bytes());
+        site.add(START, content.catalogue.with(|| self.start_page(content))?.into_bytes());
         site.add("scorm.js", include_bytes!("scorm.js").to_vec());
         let manifest = self.manifest(&content.course.title, &site.names());
         site.add("imsmanifest.xml", manifest.into_bytes());
@@ -63,10 +65,14 @@ impl Scorm {
             }
         }
         ensure!(goals.len() <= GOALS_MAX, "a package can have {GOALS_MAX} goals: split the course");
-        let data = json!({ "version": self.name(), "goals": goals }).to_string();
-        let page = include_str!("../text/scorm.html");
-        let page = fill(page, "<!--data-->", &data.replace('<', "\\u003c"))?;
-        Ok(page.replace("<!--title-->", &escape(&content.course.title)))
+        let version = self.name();
+        let words = json!({ "notSaved": t!("scorm-not-saved"), "unreachable": t!("scorm-unreachable", version) });
+        let data = json!({ "version": version, "goals": goals, "words": words });
+        let data = markup(data.to_string().replace('<', "\\u003c"));
+        render(
+            include_str!("../text/scorm.html"),
+            context! { title => content.course.title.as_str(), data },
+        )
     }
 
     fn manifest(self, title: &str, files: &[&String]) -> String {

@@ -1,22 +1,22 @@
-//! The index that `static/book/search.js` searches: what the lessons say, section by section, and the glossary.
+//! The index that `static/book/search.js` searches: the lessons' text, section by section, and the glossary.
 //!
-//! It is read off the HTML that the lessons became, so that what is found is what stands there. What a
-//! learner is to find out first is left out: hints, solutions, and why an answer is right.
+//! It is extracted from the rendered HTML, so results match the page. It leaves out spoilers: hints,
+//! solutions and the explanations of answers.
 
 use lessons::Lesson;
 use serde_json::{Value, json};
 
-/// A piece of a page that a result can lead to.
+/// A section of a page that a result can link to.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Section {
-    /// The heading's id; empty for what stands before the first.
+    /// The heading's id; empty for the text before the first heading.
     id: String,
     heading: String,
     text: String,
 }
 
 /// The index as JSON: a list of pages, `{ page, title, number, sections: [[id, heading, text]] }`. The
-/// last is the glossary, a section each word.
+/// last is the glossary, with one section per term.
 pub(crate) fn index(lessons: &[Lesson], terms: &[(String, String)]) -> String {
     let mut pages: Vec<Value> = lessons
         .iter()
@@ -44,12 +44,12 @@ pub(crate) fn index(lessons: &[Lesson], terms: &[(String, String)]) -> String {
     Value::from(pages).to_string()
 }
 
-/// Splits an article at its headings that have a name.
+/// Splits an article at its headings that have an id.
 fn sections(html: &str) -> Vec<Section> {
     let mut sections = vec![Section::default()];
-    let mut into_heading = false;
-    // Elements that nothing is taken from, as they are open one in another.
-    let mut silent: Vec<&str> = Vec::new();
+    let mut in_heading = false;
+    // Stack of the open elements whose text isn't indexed.
+    let mut skipped: Vec<&str> = Vec::new();
     for piece in html.split('<').skip(1) {
         let Some((tag, text)) = piece.split_once('>') else { continue };
         let name = tag.split([' ', '\n']).next().unwrap_or_default();
@@ -57,31 +57,31 @@ fn sections(html: &str) -> Vec<Section> {
             "h2" | "h3" if tag.contains(" id=\"") => {
                 let id = tag.split('"').nth(1).unwrap_or_default().to_owned();
                 sections.push(Section { id, ..Section::default() });
-                into_heading = true;
+                in_heading = true;
             }
-            "/h2" | "/h3" => into_heading = false,
+            "/h2" | "/h3" => in_heading = false,
             "/h1" => {
-                // The title is the page's own.
+                // The page's title is indexed separately.
                 if let Some(last) = sections.last_mut() {
                     last.text.clear();
                 }
             }
-            // What is to be looked up is found.
+            // Folded reference sections are indexed.
             "details" if tag.contains("\"more\"") => {}
-            // Not even answers: most of them are wrong. Numbers of footnotes are no words.
-            "details" | "label" | "sup" => silent.push(name),
-            "p" if tag.contains("hidden") => silent.push("p"),
+            // Skip hints, the options of questions (most are wrong) and footnote numbers.
+            "details" | "label" | "sup" => skipped.push(name),
+            "p" if tag.contains("hidden") => skipped.push("p"),
             _ => {}
         }
-        if let Some(open) = silent.last() {
+        if let Some(open) = skipped.last() {
             if name.strip_prefix('/') == Some(open) {
-                silent.pop();
+                skipped.pop();
             } else {
                 continue;
             }
         }
         let Some(last) = sections.last_mut() else { continue };
-        let out = if into_heading { &mut last.heading } else { &mut last.text };
+        let out = if in_heading { &mut last.heading } else { &mut last.text };
         if is_block(name) {
             out.push(' ');
         }
@@ -95,13 +95,13 @@ fn sections(html: &str) -> Vec<Section> {
     sections
 }
 
-/// Whether the words before and after a tag are apart.
+/// Whether a tag separates the words before and after it.
 fn is_block(name: &str) -> bool {
     !["a", "code", "em", "strong", "kbd", "samp", "span", "abbr"]
         .contains(&name.trim_start_matches('/'))
 }
 
-/// HTML's text as it reads, with single spaces.
+/// Decodes entities and collapses white space.
 fn plain(text: &str) -> String {
     let text = text
         .replace("&lt;", "<")
@@ -115,9 +115,8 @@ fn plain(text: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Sections begin at headings; words in a line stay together, blocks do not; what is to be found out stays out.
     #[test]
-    fn an_article_becomes_sections() {
+    fn splits_at_headings_and_skips_spoilers() {
         let html = "<article class=\"lesson\">\n<p class=\"eyebrow\">Lesson 1</p>\n<h1>Title</h1>\n\
             <p>A <a class=\"term\" href=\"glossary.html#q\">quo<em>rum</em></a> of 2 &lt; 3.</p>\n\
             <section class=\"goals\"><h2>Now do it</h2><ol><li>Crash<details><summary>Hint</summary><p>click</p>\

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
 
-/// The file with everything that all pages share, and marks for the rest.
+/// File name of the template that all pages are rendered from.
 pub const TEMPLATE: &str = "template.html";
 
 /// The built page without any text.
@@ -17,7 +17,7 @@ pub const TEMPLATE: &str = "template.html";
 pub struct Shell {
     folder: PathBuf,
     template: String,
-    /// All other files, by their addresses from the top of the site, with their fingerprints.
+    /// All other files, by their paths from the site's root, with their fingerprints.
     files: BTreeMap<String, u64>,
 }
 
@@ -25,7 +25,7 @@ impl Shell {
     /// Reads the built page in this folder.
     ///
     /// # Errors
-    /// The folder does not have it.
+    /// The folder has no built page.
     pub fn open(folder: &Path) -> Result<Shell> {
         let template = fs::read_to_string(folder.join(TEMPLATE));
         let template =
@@ -36,7 +36,7 @@ impl Shell {
         Ok(Shell { folder: folder.to_owned(), template, files })
     }
 
-    /// Writes the built page into another folder, in place of what is there.
+    /// Writes the built page into another folder, replacing that folder's content.
     ///
     /// # Errors
     /// A file cannot be written.
@@ -52,7 +52,7 @@ impl Shell {
         Ok(fs::write(folder.join(TEMPLATE), &self.template)?)
     }
 
-    /// The folder that it was read from.
+    /// The folder that the built page was read from.
     pub fn folder(&self) -> &Path {
         &self.folder
     }
@@ -77,7 +77,7 @@ impl Shell {
     }
 }
 
-/// Adds all files in a folder, as addresses from the top of the site.
+/// Adds all files in a folder, by their paths from the site's root.
 fn collect(top: &Path, folder: &str, files: &mut BTreeMap<String, u64>) -> Result<()> {
     for entry in fs::read_dir(top.join(folder))? {
         let entry = entry?;
@@ -91,7 +91,7 @@ fn collect(top: &Path, folder: &str, files: &mut BTreeMap<String, u64>) -> Resul
     Ok(())
 }
 
-/// FNV-1a: names a file after its content, so that hosts may let browsers keep it for ever.
+/// FNV-1a hash. Files are named after it, so browsers can cache them indefinitely.
 pub fn fingerprint(data: &[u8]) -> u64 {
     data.iter().fold(0xcbf2_9ce4_8422_2325, |hash, &byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)

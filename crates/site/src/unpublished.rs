@@ -1,5 +1,5 @@
-//! Stands in for the libraries of the feature `publish`. A preview for authors needs neither of
-//! them, and they take a third of its time to compile.
+//! Replaces the libraries of the feature `publish`. A preview for authors needs neither of
+//! them, and they take a third of its compile time.
 
 use anyhow::{Result, bail};
 

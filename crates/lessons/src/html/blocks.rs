@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use catalogue::t;
 use lab_core::lesson::{GoalData, PredictionData};
 use pulldown_cmark::{Event, HeadingLevel, Parser, Tag, html};
 
@@ -11,7 +12,9 @@ use crate::interactive;
 use crate::lesson::{Block, Lesson, Script};
 use crate::manifest::line_at;
 use crate::pace::{Reading, words};
-use crate::parts::{choice_html, code_html, example_html, goals_html, markdown, plain_code};
+use crate::parts::{
+    choice_html, code_html, escape, example_html, goals_html, markdown, plain_code,
+};
 
 impl Renderer<'_> {
     pub(super) fn fence(&mut self, info: &str, text: &str, range: Range<usize>) {
@@ -127,7 +130,7 @@ impl Renderer<'_> {
         if !self.placed.predictions.insert(id.to_owned()) {
             self.error(byte, "a prediction is placed once");
         }
-        self.html(choice_html("predict", prediction));
+        self.html(choice_html("predict", &t!("prose-predict"), prediction));
         self.spoiler = Spoiler::Due(id.to_owned());
     }
 
@@ -144,7 +147,7 @@ impl Renderer<'_> {
         if !self.placed.questions.insert(id.to_owned()) {
             self.error(byte, "a question is placed once");
         }
-        self.html(choice_html("predict check", question));
+        self.html(choice_html("predict check", &t!("prose-check"), question));
     }
 
     /// Renders a widget. Its block contains the text to show without it.
@@ -165,7 +168,7 @@ impl Renderer<'_> {
         let first_line = self.first_line + line_at(self.prose, byte);
         let plain = self.inner(text, first_line);
         self.takes(Reading { widgets: 1, ..Reading::default() });
-        self.html(interactive::widget_html(name, title, &plain));
+        self.html(interactive::widget_html(name, &title, &plain));
     }
 
     /// Renders Markdown inside a block.
@@ -208,7 +211,8 @@ impl Renderer<'_> {
         let list = self.inner(text, first_line);
         self.takes_words(text);
         self.heading = HeadingLevel::H2;
-        self.html(format!("<aside class=\"remember\"><h2>Remember</h2>\n{list}</aside>\n"));
+        let heading = escape(&t!("prose-remember"));
+        self.html(format!("<aside class=\"remember\"><h2>{heading}</h2>\n{list}</aside>\n"));
     }
 
     /// Checks that the text has all required parts, and everything that the manifest mentions.

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use catalogue::t;
 use pulldown_cmark::{CowStr, Event, TagEnd, html};
+
+use crate::parts::escape;
 
 /// The footnotes of a text. Their IDs contain `_`, which no heading's ID can.
 #[derive(Default)]
@@ -32,9 +35,10 @@ impl<'a> Notes<'a> {
             *count
         });
         let (number, id) = (at + 1, reference_id(at + 1, count));
+        let name = escape(&t!("prose-note", number));
         format!(
             "<sup><a id=\"{id}\" href=\"#note_{number}\" role=\"doc-noteref\" \
-             aria-label=\"Note {number}\">{number}</a></sup>"
+             aria-label=\"{name}\">{number}</a></sup>"
         )
     }
 
@@ -59,9 +63,10 @@ impl<'a> Notes<'a> {
         if self.references.is_empty() {
             return String::new();
         }
-        let mut out = String::from(
+        let mut out = format!(
             "<section class=\"notes\" role=\"doc-endnotes\" aria-labelledby=\"notes_\">\
-             <h2 id=\"notes_\">Notes</h2>\n<ol>\n",
+             <h2 id=\"notes_\">{}</h2>\n<ol>\n",
+            escape(&t!("prose-notes"))
         );
         for (number, (label, count)) in (1..).zip(&self.references) {
             let mut text = self.texts.remove(label).map_or_else(Vec::new, |text| text.events);
@@ -89,11 +94,14 @@ fn reference_id(number: usize, count: usize) -> String {
 fn back_html(number: usize, count: usize) -> String {
     let link = |nth: usize| {
         let id = reference_id(number, nth);
-        let place = if count == 1 { String::new() } else { format!(", place {nth}") };
+        let label = escape(&match count {
+            1 => t!("prose-note-back", number),
+            _ => t!("prose-note-back-to-place", number, place = nth),
+        });
         // U+FE0E: a character, not an emoji.
         format!(
             " <a class=\"note-back\" href=\"#{id}\" role=\"doc-backlink\" \
-             aria-label=\"Back to the text from note {number}{place}\">↩\u{fe0e}</a>"
+             aria-label=\"{label}\">↩\u{fe0e}</a>"
         )
     };
     (1..=count).map(link).collect()
