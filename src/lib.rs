@@ -2,7 +2,7 @@
 //!
 //! The components draw the structs of [`lab_core::explain::view`] and send back [`app::action::Action`]s; they know
 //! nothing about Raft. [`app::App`] owns the session and is the only one that changes it. All
-//! browser APIs are called in [`platform`].
+//! browser APIs are called in [`platform`], and the page's scripts through [`platform::host`].
 //!
 //! Start reading at [`app`]. The picture of the cluster is a crate of its own, [`picture`].
 
@@ -31,11 +31,11 @@ mod transport;
 
 use self::app::{App, AppProps};
 use self::page::{Handover, Scene};
-use self::platform::{boot, dom};
+use self::platform::{dom, host};
 
 /// Opens the session and mounts the lab in the page.
 pub fn start() {
-    boot::report_panics();
+    host::report_panics();
     // Each step is a task of its own, so that a phone can scroll in between.
     dom::soon(|| {
         let scene = Scene::read();

@@ -3,6 +3,7 @@
 pub(crate) mod embed;
 pub(crate) mod frame_text;
 pub(crate) mod lesson;
+pub(crate) mod notice;
 pub(crate) mod share;
 
 use std::cell::RefCell;
@@ -15,9 +16,9 @@ use script::ScriptError;
 
 use crate::app::autosave::Playback;
 use crate::page::embed::EmbedOptions;
-use crate::page::share::Notice;
+use crate::page::notice::Notice;
 use crate::platform::json::Json;
-use crate::platform::{self, dom, prose, storage};
+use crate::platform::{dom, host, prose};
 
 /// The kind of page, as the HTML file states it.
 #[derive(Clone, Debug)]
@@ -106,16 +107,16 @@ impl Scene {
     }
 
     /// Opens the saved session, or a new one, and passes it on. A set-up runs in several tasks.
-    pub(crate) fn open(&self, then: impl FnOnce(Result<Opened, String>) + 'static) {
+    pub(crate) fn open(&self, then: impl FnOnce(Result<Opened, NoSession>) + 'static) {
         let options = self.embed_options();
         let link = linked_session().or_else(|| options?.saved_session());
         let mut notice = None;
-        if let Some(saved) = storage::saved_session(self.id()) {
+        if let Some(saved) = host::saved_session(self.id()) {
             let playback = Playback::parse(&saved);
             match Session::reopen_readable(&self.opening_of(playback.case.as_deref()), &saved) {
                 Ok((session, left_out)) => {
                     if !left_out.is_empty() {
-                        storage::set_aside(self.id());
+                        host::set_session_aside(self.id());
                         notice = Some(Notice::left_out(&left_out));
                     }
                     // The clock runs again if it ran when the reader left.
@@ -124,7 +125,7 @@ impl Scene {
                     return then(Ok(Opened { session, paused, case, saved, notice, link }));
                 }
                 Err(error) => {
-                    storage::set_aside(self.id());
+                    host::set_session_aside(self.id());
                     notice = Some(Notice::damaged(&error.to_string()));
                 }
             }
@@ -133,7 +134,7 @@ impl Scene {
         let before = options.map_or(0, |_| Opening::sandbox().setup.lines().count() as u32);
         let explain = move |mut error: ScriptError| {
             error.line = error.line.saturating_sub(before);
-            error.to_string()
+            NoSession::Invalid(error.to_string())
         };
         let paused = options.is_some_and(|options| options.paused)
             || self.lesson().is_some_and(|lesson| lesson.scored);
@@ -154,7 +155,7 @@ impl Scene {
 
 /// The session in the address's link, or the reason why it cannot be opened.
 fn linked_session() -> Option<Result<Shared, LinkError>> {
-    let (fragment, text) = platform::share::linked()?;
+    let (fragment, text) = (host::link_fragment()?, host::link_text());
     let text = lab_core::link::check(&fragment).and_then(|()| text.ok_or(LinkError::Damaged));
     Some(text.and_then(Shared::parse))
 }
@@ -215,6 +216,14 @@ fn number(json: &Json, name: &str) -> u64 {
     json.number(name).unwrap_or_default()
 }
 
+/// The reason why the lab has no session.
+pub(crate) enum NoSession {
+    /// The set-up failed with this script error.
+    Invalid(String),
+    /// The session was dropped, because the page is reloading.
+    Closed,
+}
+
 /// An opened session.
 pub(crate) struct Opened {
     pub(crate) session: Session,
@@ -232,17 +241,17 @@ pub(crate) struct Opened {
 
 /// Passes the opened session, or the reason why there is none, to the one component that owns it.
 #[derive(Clone)]
-pub(crate) struct Handover(Rc<RefCell<Option<Result<Opened, String>>>>);
+pub(crate) struct Handover(Rc<RefCell<Option<Result<Opened, NoSession>>>>);
 
 impl Handover {
     /// Holds the session until it is taken.
-    pub(crate) fn new(opened: Result<Opened, String>) -> Handover {
+    pub(crate) fn new(opened: Result<Opened, NoSession>) -> Handover {
         Handover(Rc::new(RefCell::new(Some(opened))))
     }
 
     /// Takes the session. That works once.
-    pub(crate) fn take(&self) -> Result<Opened, String> {
-        self.0.take().unwrap_or_else(|| Err("it was opened before".to_owned()))
+    pub(crate) fn take(&self) -> Result<Opened, NoSession> {
+        self.0.take().unwrap_or(Err(NoSession::Closed))
     }
 }
 

@@ -1,24 +1,17 @@
-//! Saves the session in the browser, for a reload or the next visit.
-//!
-//! Only a session that the reader has changed is saved, and only if it differs from what was read
-//! or last written. So an idle tab never overwrites the work done in another.
+//! Reports the session to `static/start/sessions.js`, which saves it for a reload or the next visit.
 
 use lab_core::clock;
 
-use crate::platform::share;
-use crate::platform::storage::{self, SaveReason};
+use crate::platform::{host, share};
 use crate::session_controller::SessionController;
 
 /// Start of the last line of a saved session, which says how it was played. Links have it too.
 const SHOWS: &str = "# shows ";
 
-/// The state of the saved session, as far as this page knows.
+/// What the reader has done to the session.
 #[derive(Debug, Default)]
 pub(super) struct Autosave {
-    /// The text that was read or last written. `None` until the reader changes a session that is
-    /// new or came from a link.
-    last: Option<String>,
-    /// Whether the reader has changed the session since.
+    /// Whether the reader has changed the session since the last report.
     changed: bool,
     /// Whether the address still contains the link to the session: until the reader changes
     /// something, a reload opens it again.
@@ -26,14 +19,10 @@ pub(super) struct Autosave {
 }
 
 impl Autosave {
-    /// For a session that was read from the browser's storage.
-    pub(super) fn restored(controller: &SessionController) -> Autosave {
-        Autosave { last: text(controller), ..Autosave::default() }
-    }
-
-    /// For a session that came from the link in the address.
-    pub(super) fn linked() -> Autosave {
-        Autosave { linked: true, ..Autosave::default() }
+    /// Notes that the session came from the link in the address.
+    pub(super) fn note_link(&mut self, id: &str) {
+        *self = Autosave { changed: false, linked: true };
+        host::session_linked(id);
     }
 
     /// Notes that the reader changes the session.
@@ -44,26 +33,23 @@ impl Autosave {
         }
     }
 
-    /// Saves the session under the name `id`, if it is worth saving.
-    pub(super) fn save(&mut self, id: &str, controller: &SessionController) {
-        let Some(text) = text(controller) else {
-            storage::tell_no_room();
-            return;
-        };
-        if self.last.is_none() && !self.changed {
-            storage::note_session(id, &text);
-            return;
-        }
-        let reason = if self.changed { SaveReason::ReaderActed } else { SaveReason::TimePassed };
-        self.changed = false;
-        if self.last.as_ref() != Some(&text) {
-            storage::save_session(id, &text, reason);
-            self.last = Some(text);
+    /// Reports the session's text, and whether the reader has changed it.
+    pub(super) fn report(&mut self, id: &str, controller: &SessionController) {
+        match text(controller) {
+            Some(text) => host::report_session(id, &text, std::mem::take(&mut self.changed)),
+            None => host::session_too_long(),
         }
     }
 }
 
-/// What is saved, if there is room for it.
+/// Reports a session that was just restored from the browser's storage.
+pub(super) fn report_restored(id: &str, controller: &SessionController) {
+    if let Some(text) = text(controller) {
+        host::session_restored(id, &text);
+    }
+}
+
+/// The text to save, unless the session has too many lines.
 fn text(controller: &SessionController) -> Option<String> {
     let script = controller.script()?;
     let running = match (controller.clock.playing, controller.is_running()) {

@@ -1,29 +1,32 @@
 //! Goals with clusters of their own: each opens in place of the session, by a link `#case=ID`.
 
+use catalogue::t;
 use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;
-use crate::page::share::Notice;
+use crate::page::notice::Notice;
 use crate::page::{Lesson, Scene};
 use crate::panels::Tab;
 use crate::session_controller::SessionController;
 
-/// The notice of a scored goal, until the run ends.
-pub(super) const PAUSED: &str =
-    "A new cluster. Time stands still: to let it pass, type advance 2s.";
+/// What to do if the goal's cluster is already open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum IfOpen {
+    Continue,
+    Restart,
+}
 
 impl App {
-    /// Opens the cluster of a goal. One that is open already is only opened again if the reader asks
-    /// for it.
-    pub(super) fn open_own_cluster(&mut self, scene: &Scene, id: &str, asked_for: bool) {
+    /// Opens the cluster of a goal.
+    pub(super) fn open_own_cluster(&mut self, scene: &Scene, id: &str, if_open: IfOpen) {
         let Ok(old) = &self.controller else { return };
         let Some(lesson) = scene.lesson() else { return };
         let Some(goal) = lesson.goals.iter().find(|goal| goal.id == id) else { return };
-        if !self.wide && lesson.covered {
-            self.open = Some(Tab::Terminal);
+        if !self.layout.wide && lesson.covered {
+            self.layout.open = Some(Tab::Terminal);
         }
-        if !asked_for && old.case.as_deref() == Some(id) {
+        if if_open == IfOpen::Continue && old.case.as_deref() == Some(id) {
             return;
         }
         // `lab lessons check` has run the same lines.
@@ -33,9 +36,9 @@ impl App {
         controller.case = Some(id.to_owned());
         controller.hide_setup();
         self.controller = Ok(controller);
-        self.notice = lesson.scored.then(|| Notice::good(PAUSED.to_owned()));
-        self.menu = None;
-        self.painter.forget();
+        self.notice = lesson.scored.then(Notice::time_paused);
+        self.stage.menu = None;
+        self.stage.painter.forget();
     }
 }
 
@@ -46,12 +49,12 @@ pub(super) fn is_covered(lesson: Option<&Lesson>, controller: &SessionController
         && !controller.goals.iter().all(|goal| goal.reached)
 }
 
-/// Stands in the place of the picture.
+/// The text that replaces a covered picture.
 pub(super) fn cover() -> Html {
     html! {
         <div class="cover">
-            <p>{ "The picture is covered until you fix the cause." }</p>
-            <p>{ "Ask with etcdctl, and read the logs: journal n1" }</p>
+            <p>{ t!("cover-explanation") }</p>
+            <p>{ t!("cover-advice") }</p>
         </div>
     }
 }

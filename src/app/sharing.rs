@@ -1,61 +1,65 @@
 //! Links, files and the options of an embedded lab.
 
+use catalogue::t;
 use lab_core::clock;
-use lab_core::link::{LinkError, Shared};
+use lab_core::link::{LinkError, Shared, Source};
 use lab_core::session::Session;
 use yew::prelude::*;
 
 use super::App;
-use crate::page::Scene;
+use super::own_cluster::IfOpen;
 use crate::page::embed::EmbedOptions;
-use crate::page::share::{Notice, Share};
+use crate::page::notice::Notice;
+use crate::page::share::{Export, Share};
+use crate::page::{NoSession, Scene};
 use crate::panels::Tab;
 use crate::platform;
+use crate::platform::host::{self, OnFileChosen, OnShared};
 
 impl App {
     pub(super) fn share(&mut self, ctx: &Context<App>, share: Share) {
         let Ok(controller) = &mut self.controller else { return };
         let page = ctx.props().scene.id();
         let view = || {
-            let panel = self.open.map_or("none", Tab::id);
+            let panel = self.layout.open.map_or("none", Tab::id);
             let case =
                 controller.case.as_ref().map_or_else(String::new, |id| format!(" case={id}"));
             format!("panel={panel} speed={}{case}", controller.clock.speed_name())
         };
         self.notice = match share {
-            Share::Copy | Share::CopyFrame | Share::OpenInLab => {
-                let on_share = &self.callbacks.share;
-                let done = on_share.reform(|(outcome, detail)| Share::Copied(outcome, detail));
+            Share::Export(export) => {
+                let done = self.callbacks.share.reform(move |it| Share::Exported(export, it));
+                let done = OnShared::new(done);
                 let text = controller.share(page, &view()).with_title(&self.link_title).text;
-                return match share {
-                    Share::Copy => platform::share::copy_link(&text, page, done),
-                    Share::CopyFrame => platform::share::copy_frame(&text, done),
-                    _ => platform::share::leave(&text, done),
+                return match export {
+                    Export::Link => host::copy_link(&text, page, done),
+                    Export::Frame => host::copy_frame(&text, done),
+                    Export::OpenInLab => host::open_in_lab(&text, done),
                 };
             }
             Share::SetTitle(title) => return self.link_title = title,
             Share::Watch => {
                 controller.watch_last_fault();
-                self.painter.forget();
+                self.stage.painter.forget();
                 None
             }
             Share::Continue => {
                 controller.play(true);
                 None
             }
-            Share::Copied(outcome, detail) => {
-                Some(Notice::copied(&outcome, detail, controller.stage.seq))
+            Share::Exported(export, outcome) => {
+                Some(Notice::exported(export, outcome, controller.stage.seq))
             }
             Share::Save => {
                 let name = format!("raft-lab-{page}-{}.lab", controller.stage.seq);
                 let shared = controller.share(page, &view()).with_title(&self.link_title);
-                platform::share::save(&name, &shared.text);
-                Some(Notice::good(format!("Saved as {name}.")))
+                host::save_file(&name, &shared.text);
+                Some(Notice::info(t!("notice-saved-as", name)))
             }
             Share::Choose => {
                 let on_share = &self.callbacks.share;
                 let chosen = on_share.reform(|(name, text)| Share::Chosen(name, text));
-                return platform::share::open(chosen);
+                return host::choose_file(OnFileChosen::new(chosen));
             }
             Share::Chosen(name, text) => {
                 return self.open_file(
@@ -65,19 +69,19 @@ impl App {
                 );
             }
             Share::SaveDamaged => {
-                let text = platform::storage::damaged_session(page).unwrap_or_default();
-                platform::share::save(&format!("raft-lab-{page}-damaged.lab"), &text);
+                let text = host::damaged_session(page).unwrap_or_default();
+                host::save_file(&format!("raft-lab-{page}-damaged.lab"), &text);
                 None
             }
             Share::StartAgain => {
                 controller.reset();
-                self.painter.forget();
+                self.stage.painter.forget();
                 None
             }
             Share::StartAfresh => {
-                platform::storage::forget_session(page);
+                host::forget_session(page);
                 // Nothing is saved when the page is left.
-                self.controller = Err("it is being loaded again".to_owned());
+                self.controller = Err(NoSession::Closed);
                 return platform::share::reload();
             }
             Share::Reload => return platform::share::reload(),
@@ -90,11 +94,11 @@ impl App {
         let Ok(controller) = &mut self.controller else { return };
         match text {
             Ok(text) if !Session::is_saved(&text) => {
-                self.notice = Some(Notice::good(format!("Running the lines of {name}.")));
+                self.notice = Some(Notice::info(t!("notice-running-file", name)));
                 controller.run(&text);
             }
             text => {
-                self.open_shared(scene, "a file", text.and_then(Shared::parse_file));
+                self.open_shared(scene, Source::File, text.and_then(Shared::parse_file));
             }
         }
     }
@@ -103,11 +107,11 @@ impl App {
     pub(super) fn open_shared(
         &mut self,
         scene: &Scene,
-        source: &'static str,
+        source: Source,
         shared: Result<Shared, LinkError>,
     ) -> bool {
         if let Some(case) = shared.as_ref().ok().and_then(|shared| shared.shows("case")) {
-            self.open_own_cluster(scene, case, false);
+            self.open_own_cluster(scene, case, IfOpen::Continue);
         }
         let Ok(controller) = &mut self.controller else { return false };
         let opened = shared.and_then(|shared| {
@@ -118,19 +122,19 @@ impl App {
         let is_opened = opened.is_ok();
         match opened {
             Ok((panel, speed)) => {
-                self.open = panel.unwrap_or(self.open);
+                self.layout.open = panel.unwrap_or(self.layout.open);
                 controller.clock.speed = speed.unwrap_or(controller.clock.speed);
             }
             Err(error) => self.notice = Some(Notice::rejected(source, &error)),
         }
-        self.painter.forget();
+        self.stage.painter.forget();
         is_opened
     }
 
     /// Applies the options of an embedded lab.
     pub(super) fn apply_options(&mut self, options: &EmbedOptions) {
         if let Some(panel) = &options.panel {
-            self.open = Tab::from_id(panel);
+            self.layout.open = Tab::from_id(panel);
         }
         if let (Ok(controller), Some(speed)) = (&mut self.controller, &options.speed) {
             controller.clock.speed = clock::speed_named(speed).unwrap_or(controller.clock.speed);

@@ -1,19 +1,22 @@
 //! Rendering of the root component.
 
+use catalogue::t;
 use lab_core::explain::roster::Roster;
 use yew::prelude::*;
 
 use super::own_cluster::{cover, is_covered};
+use super::sight::Part;
+use super::stage_state::OpenMenu;
 use super::warnings::warnings;
-use super::{App, Built, Callbacks, Msg, OpenMenu};
+use super::{App, Built, Callbacks, Msg};
 use crate::app::action::Action;
 use crate::page::frame_text::{FrameStory, FrameTask};
-use crate::page::lesson::{CurrentGoal, Goals, portal};
+use crate::page::lesson::{CurrentGoal, portal};
 use crate::page::{Lesson, Scene};
-use crate::page::{embed, share};
+use crate::page::{embed, notice, share};
 use crate::panels::splitter::{Split, Splitter};
 use crate::panels::{Panels, Tab};
-use crate::platform::{dom, prose};
+use crate::platform::{dom, host};
 use crate::session_controller::SessionController;
 use crate::stage::Stage;
 use crate::stage::popup::Popup;
@@ -29,7 +32,7 @@ impl App {
         if matches!(ctx.props().scene, Scene::Home) {
             return self.poster(ctx, controller);
         }
-        let lesson = ctx.props().scene.lesson().filter(|_| !self.shows_all);
+        let lesson = ctx.props().scene.lesson().filter(|_| !self.layout.shows_all);
         let simple = lesson.is_some_and(|lesson| lesson.simple);
         let tools = tools_state(controller, simple);
         let covered = is_covered(ctx.props().scene.lesson(), controller);
@@ -40,21 +43,21 @@ impl App {
                 } else {
                     { self.card(ctx, controller, &tools, simple) }
                 }
-                if self.wide {
+                if self.layout.wide {
                     <Splitter split={Split::Panels} />
                 }
-                <div ref={&self.dock} class="lab-dock">
+                <div ref={self.sight.node(Part::Dock)} class="lab-dock">
                     // Together with the panels: it would move when they come.
                     if let Some(lesson) = ctx.props().scene.lesson()
                         && self.built == Built::All
-                        && !self.wide
+                        && !self.layout.wide
                     {
                         { self.current_goal(lesson, controller) }
                     }
                     if self.built == Built::All {
                         <Panels
                             data={controller.panels.clone()}
-                            wide={self.wide}
+                            wide={self.layout.wide}
                             needed={lesson.and_then(|lesson| Tab::needed(&lesson.panels))}
                             busy={controller.is_busy()}
                             reads_input={controller.reads_input()}
@@ -76,7 +79,7 @@ impl App {
                 lesson={lesson.clone()}
                 goals={controller.goals.clone()}
                 case={controller.case.clone()}
-                covered={!self.wide && self.open.is_some()}
+                covered={!self.layout.wide && self.layout.open.is_some()}
             />
         }
     }
@@ -86,17 +89,17 @@ impl App {
         let (stage, callbacks) = (&controller.stage, &self.callbacks);
         html! {
             <>
-                <div ref={&self.card} class="lab-card">
+                <div ref={self.sight.node(Part::Card)} class="lab-card">
                     <div class="lab-head">
                         { diagnosis(controller) }
                     </div>
-                    { share::notice_region(self.notice.as_ref(), &callbacks.share) }
+                    { notice::region(self.notice.as_ref(), &callbacks.share) }
                     { warnings(stage, &callbacks.action) }
                     { self.stage(controller) }
                     <Story
                         beat={story::beat(stage, controller.undo_line())}
                         playing={controller.is_running()}
-                        lessons={prose::link(".resume").unwrap_or_default()}
+                        lessons={(host::resume_address(), host::resume_label())}
                         on_action={callbacks.action.reform(|action| match action {
                             StoryAction::Play => Action::Play(true),
                             StoryAction::Run(line) => Action::Run(line),
@@ -120,21 +123,22 @@ impl App {
     ) -> Html {
         let (stage, callbacks) = (&controller.stage, &self.callbacks);
         // On a phone the card is small unless the reader uses it: the large one covers the title.
-        let is_used = self.menu.is_some()
-            || self.open.is_some()
-            || (self.was_used && !controller.is_running())
+        let is_used = self.stage.menu.is_some()
+            || self.layout.open.is_some()
+            || (self.layout.was_used && !controller.is_running())
             || controller.caption().is_some();
         let is_game = ctx.props().scene.lesson().is_some_and(|lesson| lesson.scored);
-        let fold_name = if self.folded { "Show the diagram" } else { "Hide the diagram" };
+        let fold_name =
+            if self.layout.folded { t!("card-show-diagram") } else { t!("card-hide-diagram") };
         html! {
             <div
-                ref={&self.card}
+                ref={self.sight.node(Part::Card)}
                 class="lab-card"
                 data-game={is_game.then_some("")}
-                data-folded={self.folded.then_some("")}
+                data-folded={self.layout.folded.then_some("")}
                 data-full={is_used.then_some("")}
             >
-                if self.wide {
+                if self.layout.wide {
                     <Tools state={tools.clone()} on_action={&callbacks.action} />
                 }
                 <div class="lab-head">
@@ -143,14 +147,14 @@ impl App {
                         type="button"
                         class="button fold"
                         data-kind="icon"
-                        aria-expanded={(!self.folded).to_string()}
+                        aria-expanded={(!self.layout.folded).to_string()}
                         aria-label={fold_name}
                         onclick={&callbacks.toggle_stage}
                     >
                         { icon(icon::FOLD) }
                     </button>
                 </div>
-                { share::notice_region(self.notice.as_ref(), &callbacks.share) }
+                { notice::region(self.notice.as_ref(), &callbacks.share) }
                 { warnings(stage, &callbacks.action) }
                 { self.frame_text(ctx, controller) }
                 { self.stage(controller) }
@@ -179,19 +183,19 @@ impl App {
         }
     }
 
-    /// The place of the stage while the reader has to do without it.
+    /// The card without the stage, while the picture is covered.
     fn covered_card(&self, controller: &SessionController) -> Html {
         let running = controller.is_running();
-        let play = if running { "Pause" } else { "Play" };
+        let play = if running { t!("cover-pause") } else { t!("cover-play") };
         html! {
-            <div ref={&self.card} class="lab-card" data-full="">
-                { share::notice_region(self.notice.as_ref(), &self.callbacks.share) }
+            <div ref={self.sight.node(Part::Card)} class="lab-card" data-full="">
+                { notice::region(self.notice.as_ref(), &self.callbacks.share) }
                 { cover() }
-                <div class="transport" role="group" aria-label="Time">
+                <div class="transport" role="group" aria-label={t!("cover-time")}>
                     <button
                         type="button"
                         class="play"
-                        aria-label={play}
+                        aria-label={play.clone()}
                         title={play}
                         onclick={self.callbacks.action.reform(move |_| Action::Play(!running))}
                     >
@@ -208,22 +212,22 @@ impl App {
                 if self.built >= Built::Stage {
                     <Stage
                         view={&controller.stage}
-                        size={self.size}
-                        selected={self.selected_flight}
-                        host={&self.stage_host}
-                        canvas={&self.canvas}
+                        size={self.stage.size}
+                        selected={self.stage.selected_flight}
+                        host={&self.stage.host}
+                        canvas={&self.stage.canvas}
                         on_action={&self.callbacks.stage}
                     />
                 }
                 { self.popup(controller) }
-                if self.drawn_cut.is_some() && self.drawn_cut.as_deref() == controller.undo_line() {
+                if self.stage.can_undo_cut(controller) {
                     <button
                         type="button"
                         class="button undo-cut"
                         onclick={self.callbacks.action.reform(|_| Action::Undo)}
                     >
                         { icon(icon::UNDO) }
-                        { "Undo the cut" }
+                        { t!("card-undo-cut") }
                     </button>
                 }
             </div>
@@ -243,7 +247,7 @@ impl App {
     }
 
     fn popup(&self, controller: &SessionController) -> Html {
-        let menu = self.menu.and_then(|OpenMenu { target, anchor }| {
+        let menu = self.stage.menu.and_then(|OpenMenu { target, anchor }| {
             Some((menu(target, &controller.stage)?, anchor))
         });
         html! {
@@ -258,7 +262,7 @@ impl App {
         }
     }
 
-    /// Elements outside the lab: the buttons for sharing, and the state of the lesson's goals.
+    /// Elements outside the lab: the buttons for sharing, and the lesson's current goal.
     fn outside(&self, ctx: &Context<App>, controller: &SessionController) -> Html {
         let Callbacks { action, share: on_share, .. } = &self.callbacks;
         if self.built < Built::All {
@@ -272,7 +276,7 @@ impl App {
                     class="link"
                     onclick={action.reform(|_| Action::PlaySolution)}
                 >
-                    { "Play all solutions" }
+                    { t!("lesson-play-all-solutions") }
                 </button>
             }
         };
@@ -281,11 +285,8 @@ impl App {
                 { portal(dom::by_id("share-host"), share::menu(on_share)) }
                 { portal(dom::by_id("way-out"), embed::open_in_lab(on_share)) }
                 { portal(dom::by_id("solution-host"), solution) }
-                if let Some(lesson) = lesson.filter(|_| self.wide) {
+                if let Some(lesson) = lesson.filter(|_| self.layout.wide) {
                     { portal(dom::by_id("current-goal"), self.current_goal(lesson, controller)) }
-                }
-                if lesson.is_some() {
-                    <Goals goals={controller.goals.clone()} lines={controller.lines_needed()} />
                 }
             </>
         }

@@ -2,15 +2,16 @@
 //!
 //! `static/embed/embed.js` parses the address; `docs/embedding.md` describes the options.
 
+use catalogue::t;
 use lab_core::lesson::{GoalData, GoalKind};
 use lab_core::link::{LinkError, Shared};
 use lab_core::session::{Opening, Session};
 use yew::prelude::*;
 
 use crate::page::frame_text::{Beat, read_story};
-use crate::page::share::Share;
+use crate::page::share::{Export, Share};
+use crate::platform::host;
 use crate::platform::json::Json;
-use crate::platform::share::linked;
 use picture::icon::{self, icon};
 
 /// The options in the address.
@@ -36,11 +37,9 @@ pub(crate) struct EmbedOptions {
 impl EmbedOptions {
     /// Reads them from the address.
     pub(crate) fn read() -> EmbedOptions {
-        let page = linked().and_then(|(_, text)| Shared::parse(text?).ok()).map(|it| it.place);
+        let page = host::link_text().and_then(|text| Shared::parse(text).ok()).map(|it| it.place);
         let page = page.filter(|page| !page.is_empty()).unwrap_or("sandbox".to_owned());
-        let Some(json) = Json::global("raftLabAsked") else {
-            return EmbedOptions { page, ..EmbedOptions::default() };
-        };
+        let json = Json::embed_options();
         EmbedOptions {
             nodes: json.number("nodes"),
             seed: json.number("seed"),
@@ -98,18 +97,18 @@ impl EmbedOptions {
 pub(crate) fn open_in_lab(on_share: &Callback<Share>) -> Html {
     let onclick = on_share.reform(|event: MouseEvent| {
         event.prevent_default();
-        Share::OpenInLab
+        Share::Export(Export::OpenInLab)
     });
     html! {
         <a
             class="button way-out"
             href="sandbox.html"
             target="_blank"
-            title="Open this moment in Raft Lab"
+            title={t!("embed-open-in-lab-title")}
             {onclick}
         >
             { icon(icon::AWAY) }
-            <span>{ "Open in Raft Lab" }</span>
+            <span>{ t!("embed-open-in-lab") }</span>
         </a>
     }
 }

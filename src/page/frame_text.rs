@@ -1,10 +1,11 @@
 //! Sentences in an embedded lab: a story with a button *Next*, or a task with a tick.
 
+use catalogue::t;
 use lab_core::explain::view::GoalView;
 use lab_core::lesson::{Inline, inline};
 use yew::prelude::*;
 
-use crate::platform::boot;
+use crate::platform::host;
 use picture::icon::{self, icon};
 
 /// A sentence of a story, and the lines that run when it appears.
@@ -66,11 +67,11 @@ pub(crate) struct StoryProps {
     pub(crate) on_next: Callback<()>,
 }
 
-/// The sentence of a story, and the way to the next one.
+/// The sentence of a story, and the button for the next one.
 #[component]
 pub(crate) fn FrameStory(props: &StoryProps) -> Html {
     let (place, count) = props.place;
-    let next = if place < count { "Next" } else { "Start again" };
+    let next = if place < count { t!("embed-story-next") } else { t!("embed-story-restart") };
     html! {
         <div class="frame-text">
             <p role="status">{ sentence(&props.text) }</p>
@@ -94,13 +95,13 @@ pub(crate) struct TaskProps {
     pub(crate) goal: GoalView,
 }
 
-/// A task, with a tick once it is done. The page around the frame hears of it.
+/// A task, with a tick once it is done. The embedding page is notified.
 #[component]
 pub(crate) fn FrameTask(props: &TaskProps) -> Html {
     let is_done = props.goal.reached;
     use_effect_with(is_done, |is_done| {
         if *is_done {
-            boot::tell_host("goal", "");
+            host::frame_goal_reached();
         }
     });
     html! {
@@ -111,7 +112,9 @@ pub(crate) fn FrameTask(props: &TaskProps) -> Html {
                 }
             </span>
             <p>{ sentence(&props.text) }</p>
-            <span class="hidden-text" role="status">{ if is_done { "Done" } else { "" } }</span>
+            <span class="hidden-text" role="status">
+                { if is_done { t!("embed-task-done") } else { String::new() } }
+            </span>
         </div>
     }
 }

@@ -1,7 +1,6 @@
-//! The state of a lesson's goals, for the prose beside the lab.
-//!
-//! `static/book/book.js` turns it into marks, counts and saved progress.
+//! The bar that shows a lesson's current goal.
 
+use catalogue::t;
 use lab_core::explain::view::GoalView;
 use lab_core::lesson::{Inline, inline};
 use web_sys::Element;
@@ -45,13 +44,16 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
     }
     let count = match own {
         Some(_) => None,
-        None => Some(format!("{reached}/{}", lesson.goals.len())),
+        None => Some(t!("current-goal-count", reached, count = lesson.goals.len())),
     };
     let (selector, text) = match (next, solved) {
-        (Some(goal), _) => (format!("[data-goal=\"{}\"]", goal.id), goal.text.as_str()),
-        (None, Some(goal)) => (format!("[data-goal=\"{}\"]", goal.id), goal.because.as_str()),
+        (Some(goal), _) => (format!("[data-goal=\"{}\"]", goal.id), goal.text.clone()),
+        (None, Some(goal)) => (
+            format!("[data-goal=\"{}\"]", goal.id),
+            t!("current-goal-solved", because = goal.because),
+        ),
         (None, None) if lesson.goals.is_empty() => return Html::default(),
-        (None, None) => ("[data-goals]".to_owned(), "All goals reached"),
+        (None, None) => ("[data-goals]".to_owned(), t!("current-goal-all-reached")),
     };
     let is_unfolded = covered && *unfolded;
     // The text that explains it is covered, too.
@@ -81,10 +83,7 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
                     <span class="current-goal-count">{ count }</span>
                 }
                 <span>
-                    if solved.is_some() {
-                        { "Solved. " }
-                    }
-                    { for inline(text).map(piece) }
+                    { for inline(&text).map(piece) }
                     if let Some(goal) = because {
                         <small>{ for inline(&goal.because).map(piece) }</small>
                     }
@@ -99,7 +98,8 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
 fn next_cluster(lesson: &Lesson, solved: &str) -> Option<Html> {
     let mut later = lesson.goals.iter().skip_while(|goal| goal.id != solved).skip(1);
     let next = later.find(|goal| !goal.start.is_empty())?;
-    Some(html! { <a class="button" href={format!("#case={}", next.id)}>{ "Next cluster" }</a> })
+    let href = format!("#case={}", next.id);
+    Some(html! { <a class="button" {href}>{ t!("current-goal-next-cluster") }</a> })
 }
 
 /// A part of a goal's text.
@@ -124,31 +124,6 @@ fn piece(piece: Inline<'_>) -> Html {
             }
         }
     }
-}
-
-#[derive(Properties, PartialEq)]
-pub(crate) struct GoalsProps {
-    pub(crate) goals: Vec<GoalView>,
-    /// Number of lines that the reader needed, in a cluster of the goal's own.
-    pub(crate) lines: Option<usize>,
-}
-
-/// Writes the reached goals onto the article. It draws nothing itself.
-#[component]
-pub(crate) fn Goals(props: &GoalsProps) -> Html {
-    use_effect_with((props.goals.clone(), props.lines), |(goals, lines)| {
-        let lines = lines.map_or_else(String::new, |lines| lines.to_string());
-        prose::set_attribute(".lesson", "data-lines", &lines);
-        // The reader's own goals first: only those count as progress.
-        prose::set_attribute(".lesson", "data-own", &ids(goals, |goal| goal.is_own));
-        prose::set_attribute(".lesson", "data-reached", &ids(goals, |goal| goal.reached));
-    });
-    Html::default()
-}
-
-fn ids(goals: &[GoalView], wanted: fn(&GoalView) -> bool) -> String {
-    let goals = goals.iter().filter(|goal| wanted(goal));
-    goals.map(|goal| goal.id.as_str()).collect::<Vec<_>>().join(" ")
 }
 
 /// Draws into an element outside the lab, if the page has it.

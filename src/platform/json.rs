@@ -15,9 +15,9 @@ impl Json {
         js_sys::JSON::parse(text).ok().map(Json)
     }
 
-    /// The global variable `name`, set by a script of the page.
-    pub(crate) fn global(name: &str) -> Option<Json> {
-        Json(js_sys::global().into()).field(name)
+    /// The options in the address of an embedded lab.
+    pub(crate) fn embed_options() -> Json {
+        Json(super::host::embed_options())
     }
 
     /// The field `name` of an object; `None` if it is missing or null.

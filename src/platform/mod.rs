@@ -1,10 +1,10 @@
 //! All browser APIs. Nothing outside this folder calls them.
 
-pub(crate) mod boot;
 pub(crate) mod bridge;
 pub(crate) mod dom;
 pub(crate) mod field;
 pub(crate) mod frame;
+pub(crate) mod host;
 pub(crate) mod json;
 pub(crate) mod observe;
 pub(crate) mod paint;
@@ -12,7 +12,6 @@ pub(crate) mod place;
 pub(crate) mod prose;
 pub(crate) mod share;
 pub(crate) mod split;
-pub(crate) mod storage;
 
 /// Bytes of memory that the program has taken from the browser.
 pub(crate) fn memory_bytes() -> u64 {

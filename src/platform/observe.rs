@@ -1,11 +1,11 @@
-//! Observers and listeners: size, visibility, theme and events of other scripts.
+//! Observers and listeners: size, visibility and media queries.
 
 use js_sys::Array;
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
-    CustomEvent, Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList,
-    ResizeObserver, ResizeObserverEntry,
+    Element, IntersectionObserver, IntersectionObserverEntry, MediaQueryList, ResizeObserver,
+    ResizeObserverEntry,
 };
 
 use super::dom;
@@ -82,32 +82,6 @@ impl Listener {
         Some(Listener { _callback: callback })
     }
 
-    /// Calls `tell` when a script of the page sends the document an event: `raft-lab:theme`.
-    pub(crate) fn page(event: &str, tell: impl Fn() + 'static) -> Option<Listener> {
-        let callback = Closure::<dyn FnMut(JsValue)>::new(move |_| tell());
-        let function = callback.as_ref().unchecked_ref();
-        dom::document()?.add_event_listener_with_callback(event, function).ok()?;
-        Some(Listener { _callback: callback })
-    }
-
-    /// Calls `tell` when the reader presses a button above an example: with `run`, `type` or `solve`,
-    /// and the lines below it.
-    pub(crate) fn example(tell: impl Fn(String) + 'static) -> Option<Listener> {
-        let callback = Closure::<dyn FnMut(JsValue)>::new(move |event: JsValue| {
-            let event = event.dyn_into::<CustomEvent>().ok();
-            if let Some((event, lines)) =
-                event.and_then(|it| Some((it.clone(), it.detail().as_string()?)))
-            {
-                // Tells the button that the lab listens.
-                event.prevent_default();
-                tell(lines);
-            }
-        });
-        let function = callback.as_ref().unchecked_ref();
-        dom::document()?.add_event_listener_with_callback("raft-lab:example", function).ok()?;
-        Some(Listener { _callback: callback })
-    }
-
     /// Calls `tell` before the page goes away.
     pub(crate) fn leaving(tell: impl Fn() + 'static) -> Option<Listener> {
         let callback = Closure::<dyn FnMut(JsValue)>::new(move |_| tell());
@@ -116,7 +90,7 @@ impl Listener {
         Some(Listener { _callback: callback })
     }
 
-    /// Calls `tell` when a query on the media begins or ceases to hold.
+    /// Calls `tell` when a media query starts or stops matching.
     pub(crate) fn media(query: &str, tell: impl Fn() + 'static) -> Option<Listener> {
         let list: MediaQueryList = dom::window()?.match_media(query).ok().flatten()?;
         let callback = Closure::<dyn FnMut(JsValue)>::new(move |_| tell());

@@ -4,12 +4,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, PointerEvent};
 use yew::NodeRef;
 
-use super::{dom, storage};
+use super::{dom, host};
 use crate::panels::splitter::Split;
 
 /// The saved size of a part, in per cent.
 pub(crate) fn saved(split: Split) -> Option<i32> {
-    storage::saved_value(split.name())?.parse().ok()
+    host::saved_value(split.name())?.parse().ok()
 }
 
 /// Sets and saves the size of a part in per cent; `None` resets it.
@@ -20,7 +20,7 @@ pub(crate) fn set(split: Split, share: Option<i32>) {
     let size = if share.is_some() { format!("{value}%") } else { String::new() };
     // An empty value removes the property.
     let _ = root.style().set_property(&format!("--{}", split.name()), &size);
-    storage::save_value(split.name(), &value);
+    host::save_value(split.name(), &value);
 }
 
 /// The measured size of the part next to a bar, in per cent.

@@ -1,12 +1,14 @@
 // The parts of the text that work without the lab: questions, goals, progress, the theme. What readers use rarely
 // (search, glossary, files of progress) is loaded when they do.
 //
-// The program writes which goals are reached into `data-reached` of the goals' box, and knows nothing of the rest.
+// The program reports which goals are reached (`host.js`), and knows nothing of the rest.
 
 import { all, element, find, targetOf } from "./dom.js";
 import "./examples.js";
+import { program, reports } from "./host.js";
 import * as progress from "./progress.js";
 import { keepCourse } from "./release.js";
+import { t } from "./words.js";
 
 const root = document.documentElement;
 const view = document.body.dataset.view;
@@ -22,7 +24,7 @@ function setPartMissing(is) {
   isPartMissing = is;
   showNote();
 }
-document.addEventListener("raft-lab:missing", () => setPartMissing(true));
+reports.scriptMissing.listen(() => setPartMissing(true));
 
 /**
  * Resolves to a script that is loaded only now, or to null if it cannot be loaded.
@@ -72,7 +74,7 @@ function showAnswer(field, chosen) {
   because.dataset.verdict = chosen === question.answer ? "right" : "wrong";
   because.hidden = false;
   if (field.querySelector(".again")) return;
-  const again = element("button", { type: "button", className: "link again" }, "Try again");
+  const again = element("button", { type: "button", className: "link again" }, t("question-try-again"));
   again.addEventListener("click", () => askAgain(field));
   because.after(again);
 }
@@ -86,7 +88,7 @@ function showAfter(id) {
 }
 
 /**
- * Asks as if there had been no answer; the saved one stays until there is another.
+ * Clears the answer on the page. The saved answer stays until the reader picks a new one.
  * @param {HTMLElement} field
  */
 function askAgain(field) {
@@ -123,22 +125,24 @@ function listenForAnswers(lesson) {
 const news = element("p", { className: "hidden-text", role: "status" });
 main.append(news);
 
+/** The goals that the current run has reached, once the lab has reported them. @type {string[] | undefined} */
+let reachedNow;
+
 /** @param {LessonData} lesson */
 function showGoals({ id, goals }) {
-  const reachedNow = find(".lesson").dataset.reached?.split(" ");
   const known = progress.lesson(id).goals;
   for (const { id, kind } of goals) {
     const item = find(`[data-goal="${id}"]`);
     const isReached = known.includes(id) || reachedNow?.includes(id) === true;
     const isNew = item.toggleAttribute("data-reached", isReached) && find(".goal-because", item).hidden;
-    if (isNew && hasActed) news.textContent = `Goal reached. ${find(".goal-because", item).textContent}`;
+    if (isNew && hasActed) news.textContent = t("goals-announcement", { because: find(".goal-because", item).textContent });
     item.toggleAttribute("data-broken", kind === "keep" && !isReached && reachedNow !== undefined);
     find(".goal-because", item).hidden = !isReached;
   }
   showScores(id);
   for (const box of all("[data-goals]")) {
     const items = all("[data-goal]", box);
-    const text = `${items.filter((item) => "reached" in item.dataset).length} of ${items.length}`;
+    const text = t("goals-reached-count", { done: items.filter((item) => "reached" in item.dataset).length, count: items.length });
     const counted = find(".goals-count", box);
     // Screen readers announce it when it changes.
     if (items.length > 1 && counted.textContent !== text) counted.textContent = text;
@@ -147,15 +151,7 @@ function showGoals({ id, goals }) {
 }
 
 /**
- * @param {number} count
- * @param {string} noun
- */
-function counted(count, noun) {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-/**
- * Says how few lines each goal took, in a lesson that counts them.
+ * Shows the fewest lines that each goal took, in a lesson that counts them.
  * @param {string} id
  */
 function showScores(id) {
@@ -165,15 +161,19 @@ function showScores(id) {
     place.hidden = lines === undefined;
     if (lines === undefined) continue;
     const par = Number(place.dataset.par);
-    const compared = lines > par ? ` It can be done in ${par}.` : lines < par ? " That’s fewer than ours!" : " We know no shorter way.";
-    place.textContent = `Your best: ${counted(lines, "line")}.${compared}`;
+    if (lines > par) place.textContent = t("score-above-par", { lines, par });
+    else place.textContent = lines < par ? t("score-below-par", { lines }) : t("score-at-par", { lines });
   }
 }
 
-/** @param {LessonData} lesson */
-function saveGoals({ id, goals }) {
+/**
+ * @param {LessonData} lesson
+ * @param {GoalReport} report
+ */
+function saveGoals({ id, goals }, report) {
+  reachedNow = report.reached;
   // Goals that came with a link or a file are shown, but are not this reader's progress.
-  const now = find(".lesson").dataset.own?.split(" ") ?? [];
+  const now = report.own;
   const reached = goals.filter((goal) => now.includes(goal.id));
   const known = progress.lesson(id).goals;
   // A goal to keep true counts once everything else is reached.
@@ -181,8 +181,7 @@ function saveGoals({ id, goals }) {
   const counted = reached.filter(({ kind }) => isComplete || kind !== "keep").map((goal) => goal.id);
   hasActed ||= counted.length > 0;
   if (counted.length > 0) progress.reach(id, counted, isComplete);
-  const lines = find(".lesson").dataset.lines;
-  if (lines && now.length === 1 && now[0]) progress.score(id, now[0], Number(lines));
+  if (report.lines !== undefined && now.length === 1) progress.score(id, now[0], report.lines);
   showProgress();
 }
 
@@ -196,7 +195,7 @@ function saveGoals({ id, goals }) {
 function showSteps(place, { goals, answers }) {
   const steps = Number(place.dataset.steps);
   const done = Math.min(goals.length + Object.keys(answers).length, steps);
-  place.textContent = done === 0 ? counted(steps, "step") : `${done} of ${counted(steps, "step")}`;
+  place.textContent = done === 0 ? t("progress-steps", { steps }) : t("progress-steps-done", { done, steps });
   return done / steps;
 }
 
@@ -216,7 +215,8 @@ function showProgress() {
   for (const part of all("[data-part]")) {
     const [list] = all(".lessons").filter((list) => part.parentElement?.nextElementSibling === list);
     const done = list ? all("[data-done]", list).length : 0;
-    part.textContent = done === 0 ? counted(Number(part.dataset.part), "lesson") : `${done} of ${part.dataset.part} done`;
+    const count = Number(part.dataset.part);
+    part.textContent = done === 0 ? t("progress-lessons", { count }) : t("progress-lessons-done", { done, count });
   }
   if (view === "home") showLastPlace(last);
   if (document.querySelector(".record")) showRecord();
@@ -226,9 +226,8 @@ function showProgress() {
 /** Sums up the page that a reader can print. */
 function showRecord() {
   const [done, count] = [all(".record .lessons [data-done]").length, all(".record .lessons > li").length];
-  find(".record-sum").textContent =
-    done === count ? `All ${count} lessons, with every goal reached in a simulated cluster.` : `${done} of ${counted(count, "lesson")} done.`;
-  find("[data-today]").textContent = new Date().toLocaleDateString("en", { dateStyle: "long" });
+  find(".record-sum").textContent = done === count ? t("progress-record-all", { count }) : t("progress-record-some", { done, count });
+  find("[data-today]").textContent = new Date().toLocaleDateString(root.lang, { dateStyle: "long" });
 }
 for (const way of all("[data-print]")) way.addEventListener("click", () => print());
 
@@ -253,24 +252,25 @@ function showLastPlace(last) {
     return;
   }
   way.href = link.getAttribute("href") + (heading ? `#${heading}` : "");
-  way.replaceChildren(element("span", {}, "Go on with"), ` ${link.textContent}`);
+  way.replaceChildren(element("span", {}, t("progress-resume")), ` ${link.textContent}`);
 }
 
 const NOTES = {
-  blocked: "This browser can’t save your progress. It will be lost when you leave.",
-  full: "This browser has no room left to save your progress. Anything you do from now on will be lost when you leave.",
-  newer: "A newer version of this page saved your progress. It stays as it is, and nothing new is saved.",
-  missing: "This part of the page could not be loaded. Check your connection and try again, or reload the page.",
-  run: "This browser has no room left to save the lab. It will be lost when you leave.",
-  update: "There is a new version of this course.",
+  blocked: () => t("page-note-blocked"),
+  full: () => t("page-note-full"),
+  newer: () => t("page-note-newer"),
+  missing: () => t("page-note-missing"),
+  run: () => t("page-note-lab-unsaved"),
+  update: () => t("page-note-update"),
 };
 
 // Whether there was no room to save the lab's session.
 let isSessionUnsaved = false;
-document.addEventListener("raft-lab:unkept", () => {
+function noteNoRoom() {
   isSessionUnsaved = true;
   showNote();
-});
+}
+reports.noRoom.listen(noteNoRoom);
 
 /** Changes to the next release, once it is there. @type {(() => void) | null} */
 let changeRelease = null;
@@ -281,8 +281,8 @@ keepCourse((change) => {
 
 /** What a note offers: the label of its button, and what that does. @type {Record<string, [string, () => void]>} */
 const WAYS = {
-  update: ["Use it now", () => changeRelease?.()],
-  run: ["Save as a file", () => document.dispatchEvent(new Event("raft-lab:save"))],
+  update: [t("page-note-use-update"), () => changeRelease?.()],
+  run: [t("page-note-save-file"), () => program?.saveAsFile()],
 };
 
 /** Which of the notes applies. @returns {keyof typeof NOTES | null} */
@@ -300,7 +300,7 @@ function showNote() {
   if (note) note.hidden = name === null || note.dataset.closed === name;
   if (name === null) return;
   if (!note) {
-    const close = element("button", { type: "button", className: "link" }, "Close");
+    const close = element("button", { type: "button", className: "link" }, t("page-note-close"));
     const way = element("button", { type: "button", className: "link" });
     way.addEventListener("click", () => WAYS[note.dataset.what ?? ""]?.[1]());
     note = element("div", { className: "kept-note" }, element("p", { role: "status" }), way, close);
@@ -312,7 +312,8 @@ function showNote() {
   }
   note.dataset.what = name;
   const status = find("p", note);
-  if (status.textContent !== NOTES[name]) status.textContent = NOTES[name];
+  const text = NOTES[name]();
+  if (status.textContent !== text) status.textContent = text;
   const way = WAYS[name];
   find("button", note).hidden = !way;
   find("button", note).textContent = way?.[0] ?? "";
@@ -338,7 +339,7 @@ function savePlace(id) {
     { rootMargin: "0px 0px -50% 0px" },
   );
   for (const heading of headings) watch.observe(heading);
-  // Opening somebody's link only to look does not change the reader's own place.
+  // Just looking at a shared link does not change the reader's own place.
   const save = () => {
     if (!cameByLink || hasActed) progress.saveLastPlace(id, current);
   };
@@ -367,11 +368,10 @@ function start() {
   if (data) {
     const lesson = data;
     listenForAnswers(lesson);
-    new MutationObserver(() => saveGoals(lesson)).observe(find(".lesson"), { attributeFilter: ["data-reached", "data-own"] });
+    reports.goals.listen((report) => saveGoals(lesson, report));
     savePlace(lesson.id);
-    document.addEventListener("raft-lab:run", (event) => {
-      const { goal, run } = /** @type {CustomEvent} */ (event).detail;
-      progress.saveRun(lesson, goal, run);
+    reports.run.listen(({ goal, run }) => {
+      if (!progress.saveRun(lesson, goal, run)) noteNoRoom();
     });
   }
   showProgress();
@@ -385,7 +385,7 @@ const isDark = () => (root.dataset.theme ? root.dataset.theme === "dark" : prefe
 
 /** @param {HTMLElement} button */
 function nameTheme(button) {
-  const name = isDark() ? "Light theme" : "Dark theme";
+  const name = isDark() ? t("theme-switch-light") : t("theme-switch-dark");
   button.ariaLabel = name;
   button.title = name;
 }
@@ -401,7 +401,7 @@ for (const button of all("[data-toggle-theme]")) {
     } catch {
       // Forbidden or full: then it holds for this page only.
     }
-    document.dispatchEvent(new Event("raft-lab:theme"));
+    raftLab.themeChanged();
   });
 }
 

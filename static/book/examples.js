@@ -2,25 +2,15 @@
 // them: the answers are the printed ones only if the lines start where the text does.
 
 import { all, element, find, targetOf } from "./dom.js";
-
-const SAID = {
-  begin: "",
-  case: "",
-  run: "Your own lab is kept.",
-  solve: "",
-  type: "Your own lab is kept.",
-  undo: "",
-  early: "Still loading. Try again.",
-  copied: "Copied.",
-  selected: "Selected.",
-};
+import { program } from "./host.js";
+import { t } from "./words.js";
 
 const isContinued = (/** @type {HTMLElement} */ listing) => "continued" in listing.dataset;
 
 /**
- * The lines to run or type: those of the listing, after those that it continues. Who types also types what follows.
+ * The lines to run or type: those of the listing, after those that it continues. Typing also includes those that follow.
  * @param {HTMLElement} listing
- * @param {string} way
+ * @param {"run" | "solve" | "type"} way
  */
 function linesOf(listing, way) {
   const listings = way === "solve" ? [listing] : all("pre.lab");
@@ -37,23 +27,15 @@ async function copy(listing) {
   const lines = all("kbd", listing).map((line) => line.textContent);
   try {
     await navigator.clipboard.writeText(lines.length > 0 ? lines.join("\n") : listing.innerText);
-    return SAID.copied;
+    return t("example-copied");
   } catch {
     getSelection()?.selectAllChildren(listing);
-    return SAID.selected;
+    return t("example-selected");
   }
 }
 
-/**
- * Lets the lab play lines. Returns whether it is there: its listener cancels the event.
- * @param {keyof typeof SAID} way
- * @param {string} lines
- */
-const play = (way, lines) =>
-  !document.dispatchEvent(new CustomEvent("raft-lab:example", { cancelable: true, detail: `${way}\n${lines}` }));
-
-/** Takes back what the last button played. */
-const undo = element("button", { type: "button" }, "Undo");
+/** The button that undoes the last example. */
+const undo = element("button", { type: "button" }, t("example-undo"));
 undo.dataset.undo = "";
 
 /** @param {HTMLElement} button */
@@ -65,13 +47,19 @@ async function onExampleButton(button) {
   const way = /** @type {const} */ (["run", "solve", "type", "undo"]).find((way) => way in button.dataset);
   if (way === undefined) {
     status.textContent = await copy(listing);
-  } else if (play(way, linesOf(listing, way))) {
-    status.textContent = SAID[way];
-    if (way === "undo") find("button", bar).focus();
-    if (way === "undo") undo.remove();
-    else status.before(undo);
+  } else if (!program) {
+    status.textContent = t("example-still-loading");
+  } else if (way === "undo") {
+    program.undoExample();
+    find("button", bar).focus();
+    undo.remove();
   } else {
-    status.textContent = SAID.early;
+    const lines = linesOf(listing, way);
+    if (way === "run") program.runExample(lines);
+    else if (way === "type") program.typeExample(lines);
+    else program.playLines(lines);
+    if (way !== "solve") status.textContent = t("example-lab-reset");
+    status.before(undo);
   }
 }
 
@@ -82,30 +70,36 @@ async function onExampleButton(button) {
 function openOwnCluster(button) {
   const goal = button.closest("[data-goal]:has(.own-cluster)");
   const id = goal?.getAttribute("data-goal");
-  if (id && play(button.matches(".run-line") ? "begin" : "case", id)) history.replaceState(null, "", `#case=${id}`);
+  if (!id || !program) return;
+  if (button.matches(".run-line")) program.openCase(id);
+  else program.restartCase(id);
+  history.replaceState(null, "", `#case=${id}`);
 }
 
 document.addEventListener("click", (event) => {
   const link = /** @type {HTMLAnchorElement | null | undefined} */ (targetOf(event)?.closest("a[href^='#case=']"));
   // Otherwise the address changes, which opens the cluster.
-  if (link?.hash === location.hash) playAddress("case");
+  if (link?.hash === location.hash) playAddress("restart");
   const button = /** @type {HTMLElement | null | undefined} */ (targetOf(event)?.closest(".example button, .run-line"));
   if (button?.matches(".run-line, [data-solve]")) openOwnCluster(button);
-  if (button?.matches(".run-line")) play("solve", button.dataset.line ?? "");
+  if (button?.matches(".run-line")) program?.playLines(button.dataset.line ?? "");
   else if (button) onExampleButton(button);
 });
 
 // An address can end with lines to play, `sandbox.html#run=…`, or with a goal whose own cluster is to be opened,
-// `what-is-wrong.html#case=old-values`. That one stays in the address: after a reload, the reader goes on.
-/** @param {"case" | "begin"} way What to do if that cluster is open already: open it again, or leave it. */
+// `what-is-wrong.html#case=old-values`. The goal stays in the address, so the reader can continue after a reload.
+/** @param {"restart" | "continue"} way What to do if that cluster is already open. */
 function playAddress(way) {
   const asked = new URLSearchParams(location.hash.slice(1));
   const [lines, id] = [asked.get("run"), asked.get("case")];
   if (lines !== null) history.replaceState(null, "", location.pathname + location.search);
   else if (id === null) return;
   const timer = setInterval(() => {
-    if (!(lines === null ? play(way, id ?? "") : play("run", lines))) return;
+    if (!program) return;
     clearInterval(timer);
+    if (lines !== null) program.runExample(lines);
+    else if (way === "restart") program.restartCase(id ?? "");
+    else program.openCase(id ?? "");
     if (id !== null) requestAnimationFrame(() => showGoal(id));
   }, 100);
 }
@@ -130,5 +124,5 @@ function showGoal(id) {
   if (document.activeElement === document.body) link.focus({ preventScroll: true });
 }
 
-playAddress("begin");
-addEventListener("hashchange", () => playAddress("case"));
+playAddress("continue");
+addEventListener("hashchange", () => playAddress("restart"));

@@ -3,7 +3,9 @@
 import { ask } from "./dialog.js";
 import { all, element, find } from "./dom.js";
 import * as progress from "./progress.js";
+import { stopSaving } from "./sessions.js";
 import { save } from "./share.js";
+import { t } from "./words.js";
 import { handIn } from "./work.js";
 
 /**
@@ -16,9 +18,6 @@ function button(name, act, className = "button") {
   made.addEventListener("click", act);
   return made;
 }
-
-/** @param {number} count */
-const lessons = (count) => (count === 1 ? "1 lesson" : `${count} lessons`);
 
 /**
  * Fills the box below the text.
@@ -34,21 +33,21 @@ export function fill(box, onChange) {
    * @param {string} [id]
    * @param {string} [title]
    */
-  async function reset(id, title) {
+  async function reset(id, title = "") {
     const [name, text] = id
-      ? [`Reset “${title}”?`, "This permanently deletes its goals, answers and run."]
-      : ["Reset all lessons?", "This permanently deletes your goals, answers and runs in all lessons. You can export them first."];
-    if (!(await ask(name, text, "Reset"))) return;
+      ? [t("progress-reset-one-question", { title }), t("progress-reset-one-warning")]
+      : [t("progress-reset-all-question"), t("progress-reset-all-warning")];
+    if (!(await ask(name, text, t("progress-reset")))) return;
     progress.reset(id);
     if (here) {
       // The lab would save its run once more as the page unloads.
-      if (globalThis.raftLab) raftLab.keep = () => {};
+      stopSaving();
       location.reload();
       return;
     }
     onChange();
     listBegun();
-    status.textContent = id ? `“${title}” was reset.` : "All lessons were reset.";
+    status.textContent = id ? t("progress-reset-one-done", { title }) : t("progress-reset-all-done");
   }
 
   // On the home page each lesson that was begun can be reset by itself.
@@ -59,8 +58,8 @@ export function fill(box, onChange) {
     begun.replaceChildren(
       ...rows.map((row) => {
         const title = find("a", row).textContent ?? "";
-        const way = button("Reset", () => reset(row.dataset.lesson, title), "link");
-        way.ariaLabel = `Reset ${title}`;
+        const way = button(t("progress-reset"), () => reset(row.dataset.lesson, title), "link");
+        way.ariaLabel = t("progress-reset-named", { title });
         const steps = find("[data-steps]", row).textContent ?? "";
         return element("li", {}, element("span", {}, title), element("span", {}, steps), way);
       }),
@@ -76,20 +75,20 @@ export function fill(box, onChange) {
         const count = await progress.importFile(file);
         onChange();
         listBegun();
-        status.textContent = `Imported ${lessons(count)} from ${file.name}. What was reached here stays reached.`;
+        status.textContent = t("progress-imported", { count, file: file.name });
       } catch (error) {
-        status.textContent = `Nothing was imported from ${file.name}: ${/** @type {Error} */ (error).message}.`;
+        status.textContent = t("progress-not-imported", { file: file.name, reason: /** @type {Error} */ (error).message });
       }
     });
     input.click();
   }
 
   const ways = [
-    button("Hand in my work", handIn),
-    button("Export as a file", () => save("raft-lab-progress.json", progress.exported())),
-    button("Import a file", chooseFile),
-    ...(here ? [button("Reset this lesson", () => reset(here, find("main h1").textContent ?? ""))] : []),
-    button("Reset all lessons", () => reset()),
+    button(t("progress-hand-in"), handIn),
+    button(t("progress-export"), () => save("raft-lab-progress.json", progress.exported())),
+    button(t("progress-import"), chooseFile),
+    ...(here ? [button(t("progress-reset-this"), () => reset(here, find("main h1").textContent ?? ""))] : []),
+    button(t("progress-reset-all"), () => reset()),
   ];
   listBegun();
   box.append(begun, element("p", { className: "kept-ways" }, ...ways), status);

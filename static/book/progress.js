@@ -14,6 +14,7 @@
 // version of this page is left alone. Where nothing can be kept, it lasts as long as the page is open.
 
 import * as storage from "./storage.js";
+import { t } from "./words.js";
 
 // A lesson from a link or file isn’t part of what a learning platform has set.
 const platform = document.body.dataset.opened ? null : storage.platform;
@@ -27,7 +28,6 @@ const FILE_BYTES_MAX = 1024 * 1024;
 
 /**
  * @typedef {{ goals: string[], answers: Record<string, number>, done?: boolean, lines?: Record<string, number> }} Lesson
- * @typedef {{ session: string, lines: number, played: boolean }} Run
  * @typedef {{ lesson: string, heading?: string }} Place
  * @typedef {{ version: number, lessons: Record<string, Lesson>, last?: Place }} Progress
  */
@@ -200,6 +200,7 @@ export function runs(id) {
 
 /**
  * Saves the run that reached a goal, unless the saved one is better: typed instead of played, or with a better score.
+ * Returns false if there was no room for it.
  * @param {LessonData} lesson
  * @param {string} goal
  * @param {Run} run
@@ -208,16 +209,17 @@ export function saveRun({ id, goals, scored }, goal, run) {
   const all = runs(id);
   const old = all[goal];
   // After a reload, the lab replays the same run.
-  if (old?.session === run.session) return;
-  if (old && (old.played === run.played ? scored && old.lines < run.lines : run.played)) return;
+  if (old?.session === run.session) return true;
+  if (old && (old.played === run.played ? scored && old.lines < run.lines : run.played)) return true;
   all[goal] = run;
   for (const { id, kind } of goals) if (kind === "keep") all[id] = null;
   try {
     storage.set(WORK + id, JSON.stringify(all));
     unsavedRuns.delete(id);
+    return true;
   } catch {
     unsavedRuns.set(id, all);
-    document.dispatchEvent(new Event("raft-lab:unkept"));
+    return false;
   }
 }
 
@@ -275,15 +277,15 @@ export const exported = () => JSON.stringify({ format: FORMAT, ...read() }, null
  * @param {File} file
  */
 export async function importFile(file) {
-  if (file.size > FILE_BYTES_MAX) throw new Error("it’s too large for a progress file");
+  if (file.size > FILE_BYTES_MAX) throw new Error(t("progress-file-too-large"));
   let found;
   try {
     found = JSON.parse(await file.text());
   } catch {
-    throw new Error("it isn’t a progress file");
+    throw new Error(t("progress-file-invalid"));
   }
-  if (found?.format !== FORMAT || !Number.isInteger(found.version)) throw new Error("it isn’t a progress file");
-  if (found.version > VERSION) throw new Error("it was saved by a newer version of this page");
+  if (found?.format !== FORMAT || !Number.isInteger(found.version)) throw new Error(t("progress-file-invalid"));
+  if (found.version > VERSION) throw new Error(t("progress-file-newer"));
   const theirs = sanitized(found);
   add(theirs);
   return Object.keys(theirs.lessons).length;

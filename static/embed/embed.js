@@ -40,7 +40,8 @@
   // The page names speeds below 1 as fractions: 0.2 is 1/5.
   const speed = number("speed");
   const isSlow = speed !== null && speed > 0 && speed < 1;
-  globalThis.raftLabAsked = {
+  /** @type {EmbedOptions} */
+  const options = {
     nodes: number("nodes"),
     seed: number("seed"),
     script: asked.has("script") ? asked.getAll("script").join("\n") : null,
@@ -69,19 +70,16 @@
   new MutationObserver(() => {
     if (root.dataset.lab === "broken") tell("error", { message: "The simulator isn’t running.", stopped: true });
   }).observe(root, { attributes: true, attributeFilter: ["data-lab"] });
-  addEventListener("raft-lab:told", (event) => {
-    const { what, ...detail } = /** @type {CustomEvent} */ (event).detail;
-    tell(what, detail);
-  });
-  // From there: `{ raftLab: "theme", theme }` and `{ raftLab: "run", lines }`.
+  globalThis.raftLabFrame = { options, tell };
+  // From that page: `{ raftLab: "theme", theme }` and `{ raftLab: "run", lines }`.
   addEventListener("message", ({ source, data }) => {
     if (source !== parent || parent === window) return;
     if (data?.raftLab === "theme" && ["light", "dark"].includes(data.theme) && root.dataset.theme !== data.theme) {
       root.dataset.theme = data.theme;
-      document.dispatchEvent(new Event("raft-lab:theme"));
+      globalThis.raftLab?.themeChanged();
     }
     if (data?.raftLab === "run" && typeof data.lines === "string") {
-      document.dispatchEvent(new CustomEvent("raft-lab:example", { cancelable: true, detail: `solve\n${data.lines}` }));
+      globalThis.raftLab?.playLines(data.lines);
     }
   });
 

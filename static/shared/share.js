@@ -1,17 +1,16 @@
-// Links and files, as far as they are the browser's: compression, the clipboard, the file system.
+// The browser's part of links and files: compression, the clipboard and the file system.
 //
 // Loaded only when a reader shares something or came by a link. The program writes and checks what a link holds
 // (docs/links.md); here a text becomes a fragment and a fragment a text.
 
 import { element } from "./dom.js";
+import { t } from "./words.js";
 
 export const PREFIX = "#v1.";
 export const FRAGMENT_BYTES_MAX = 32 * 1024;
 // A small link may unpack to gigabytes; the program reads no more than this.
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
 const FILE_BYTES_MAX = 128 * 1024 * 1024;
-
-/** @typedef {(outcome: string, detail?: string | null) => void} Tell */
 
 /**
  * Sends bytes through a compressor or decompressor; stops soon after the limit.
@@ -95,7 +94,7 @@ const messageOf = (error) => (error instanceof Error ? error.message : String(er
 /**
  * Copies a text and calls `tell` with `copied` or `refused`.
  * @param {string} text
- * @param {Tell} tell
+ * @param {OnShared} tell
  */
 export async function copy(text, tell) {
   await write(Promise.resolve(text)).then(
@@ -105,16 +104,15 @@ export async function copy(text, tell) {
 }
 
 /**
- * Copies what `made` resolves to. Calls `tell` with `said` and its length, `refused` and the text itself, `long` and its
+ * Copies what `made` resolves to. Calls `tell` with `copied`, `refused` and the text itself, `long` and its
  * bytes, or `unable` and the reason.
  * @param {Promise<string>} made
- * @param {string} said
- * @param {Tell} tell
+ * @param {OnShared} tell
  */
-async function copyMade(made, said, tell) {
+async function copyMade(made, tell) {
   try {
     await write(made);
-    tell(said, String((await made).length));
+    tell("copied");
   } catch {
     try {
       tell("refused", await made);
@@ -128,28 +126,29 @@ async function copyMade(made, said, tell) {
  * Copies the link to a text.
  * @param {string} text
  * @param {string} place
- * @param {Tell} tell
+ * @param {OnShared} tell
  */
-export const copyLink = (text, place, tell) => copyMade(address(text, place), "copied", tell);
+export const copyLink = (text, place, tell) => copyMade(address(text, place), tell);
 
 /**
  * Copies the HTML of a frame that shows a text.
  * @param {string} text
- * @param {Tell} tell
+ * @param {OnShared} tell
  */
 export function copyFrame(text, tell) {
   const frame = async () => {
     const source = await address(text, "embed");
-    return `<iframe src="${source}" title="A cluster of etcd servers" width="100%" height="480" loading="lazy"></iframe>`;
+    const title = t("embed-frame-title").replaceAll("&", "&amp;").replaceAll('"', "&quot;");
+    return `<iframe src="${source}" title="${title}" width="100%" height="480" loading="lazy"></iframe>`;
   };
-  return copyMade(frame(), "frame", tell);
+  return copyMade(frame(), tell);
 }
 
 /**
  * Opens a text in a window of its own, or in this frame if no window may be opened. A text that is too long for
- * a link is saved as a file, and `tell` hears of that.
+ * a link is saved as a file, and `tell` gets `saved`.
  * @param {string} text
- * @param {Tell} tell
+ * @param {OnShared} tell
  */
 export async function leave(text, tell) {
   try {
@@ -176,7 +175,7 @@ export function save(name, text) {
 
 /**
  * Lets the reader choose a file. Calls `tell` with its name and text; a file that is too large has no text.
- * @param {Tell} tell
+ * @param {OnFileChosen} tell
  */
 export function open(tell) {
   const input = element("input", { type: "file", accept: ".lab,.txt,text/plain" });

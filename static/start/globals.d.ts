@@ -1,30 +1,116 @@
 // What the page's scripts share by way of `globalThis`, and the data that the build writes into the page.
 
-/** What the program asks of the boot file (`src/platform/`). */
+/** What the WebAssembly programs call: `host.js` implements it, and `src/platform/host.rs` imports it. */
 interface RaftLab {
-  keep(id: string, text: string, acted?: boolean): void;
-  unkept(): void;
-  keepRun(goal: string, session: string, lines: number, played: boolean): void;
-  note(id: string, text: string): void;
-  kept(id: string): string | null;
-  putAside(id: string): void;
-  forget(id: string): void;
-  keepFact(name: string, value: string): void;
-  keptFact(name: string): string | null;
-  share(name: string, ...given: unknown[]): void;
-  widget(section: HTMLElement): void;
-  tellHost(what: string, message: string): void;
-  news(): void;
-  linked: { fragment: string; text: string | null } | null;
+  /** Registers the lab's listeners, once it is running. */
+  connect(program: Program): void;
   panic(message: string): void;
+
+  // Saving (`sessions.js`).
+  /** Reports a session's text, and whether the reader has acted since the last report. */
+  keep(id: string, text: string, hasActed: boolean): void;
+  /** The saved text of a session. */
+  kept(id: string): string | null;
+  sessionRestored(id: string, text: string): void;
+  sessionLinked(id: string): void;
+  sessionTooLong(): void;
+  forgetSession(id: string): void;
+  setSessionAside(id: string): void;
+  damagedSession(id: string): string | null;
+  saveValue(name: string, value: string): void;
+  savedValue(name: string): string | null;
+
+  // The text beside the lab (`book.js`).
+  reportGoals(reached: string[], own: string[], lines: number | undefined): void;
+  reportRun(goal: string, session: string, lines: number, played: boolean): void;
+  focusGoal(): void;
+  resumeAddress(): string;
+  resumeLabel(): string;
+
+  // Links and files (`share.js`).
+  linkFragment(): string | null;
+  linkText(): string | null;
+  copyText(text: string, done: OnShared): void;
+  copyLink(text: string, place: string, done: OnShared): void;
+  copyFrame(text: string, done: OnShared): void;
+  openInLab(text: string, done: OnShared): void;
+  saveFile(name: string, text: string): void;
+  chooseFile(done: OnFileChosen): void;
+
+  // An embedded lab (`embed.js`).
+  embedOptions(): EmbedOptions | undefined;
+  frameReady(): void;
+  frameGoalReached(): void;
+  frameFailed(message: string): void;
+
+  // Widgets and charts (`widget-loader.js`).
+  makeWidget(section: HTMLElement): void;
+  announceNews(): void;
+
+  // For the widgets' program. `ask` and `act` do nothing while the lab isn't running.
+  ask(question: Uint8Array, reply: (answer: Uint8Array) => void): void;
+  act(lines: string): void;
+  onNews(listener: () => void): void;
+
+  // For `embed.js`, which can't import modules.
+  playLines(lines: string): void;
+  themeChanged(): void;
+
   /** For the tests: the hash of a run from this seed. */
   traceHash?(seed: bigint): string;
 }
 
 declare var raftLab: RaftLab;
 
+/** The listeners of the lab's program (`src/platform/host.rs`). Each call queues a request and returns at once. */
+interface Program {
+  runExample(lines: string): void;
+  typeExample(lines: string): void;
+  playLines(lines: string): void;
+  undoExample(): void;
+  openCase(goal: string): void;
+  restartCase(goal: string): void;
+  themeChanged(): void;
+  saveAsFile(): void;
+  changedElsewhere(): void;
+  ask(question: Uint8Array, reply: (answer: Uint8Array) => void): void;
+  act(lines: string): void;
+}
+
+/** Gets the outcome of sharing. The detail is the text for `refused`, its size for `long`, and the reason for `unable`. */
+type OnShared = (outcome: "copied" | "refused" | "saved" | "long" | "unable", detail?: string) => void;
+
+/** Gets a file's name, and its text unless the file is too large. */
+type OnFileChosen = (name: string, text: string | null) => void;
+
+/** The state of a lesson's goals in the current run. */
+interface GoalReport {
+  reached: string[];
+  /** The goals that the reader reached, rather than the author of a link or file. */
+  own: string[];
+  /** The number of lines that the reader needed, if the goal has its own cluster. */
+  lines: number | undefined;
+}
+
+/** The run that reached a goal. */
+interface Run {
+  session: string;
+  lines: number;
+  /** Whether the page played the last line for the reader. */
+  played: boolean;
+}
+
+/** What `embed.js` provides on the page of an embedded lab. */
+declare var raftLabFrame:
+  | {
+      options: EmbedOptions;
+      /** Posts a message to the embedding page. */
+      tell(what: "ready" | "goal" | "error", detail: { message: string }): void;
+    }
+  | undefined;
+
 /** The options in the address of an embedded lab (`docs/embedding.md`). */
-declare var raftLabAsked: {
+interface EmbedOptions {
   nodes: number | null;
   seed: number | null;
   script: string | null;
@@ -34,7 +120,7 @@ declare var raftLabAsked: {
   task: string | null;
   goal: string | null;
   story: string | null;
-};
+}
 
 interface Goal {
   id: string;

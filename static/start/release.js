@@ -4,18 +4,19 @@
 // Its own name never changes with a release, so it also runs in a page whose other files are gone.
 
 import { all, element } from "./dom.js";
+import { t } from "./words.js";
 
 const root = document.documentElement;
-// As long as that, a reader waits without a word.
+// Time until the page says that loading is slow.
 const PATIENCE_MS = 10_000;
-// A reload that did not help is not tried again for so long.
+// Minimum time between two automatic reloads.
 const RENEWAL_MS = 60_000;
-// The reader begins first; what is for later waits so long.
+// Delay before background downloads start.
 const LATER_MS = 4_000;
 const RENEWED = "raft-lab:renewed";
 
 /**
- * Reloads the page if a newer release has replaced the file, as the reload asks the server for the page anew. Returns
+ * Reloads the page if a newer release has replaced the file, because a reload fetches the page again. Returns
  * whether it does.
  * @param {string} href A file of this page that could not be loaded or used.
  */
@@ -28,7 +29,7 @@ export async function renew(href) {
     if (Date.now() - Number(sessionStorage.getItem(RENEWED)) < RENEWAL_MS) return false;
     sessionStorage.setItem(RENEWED, String(Date.now()));
   } catch {
-    // Without a note, it could reload for ever.
+    // Without that timestamp, the page could reload endlessly.
     return false;
   }
   location.reload();
@@ -44,16 +45,16 @@ function checkStyles() {
 if (document.readyState === "complete") checkStyles();
 else addEventListener("load", checkStyles);
 
-/** Says that the simulator takes long, where the page says that it is being loaded. */
+/** Replaces the loading message if the simulator takes too long. */
 function watchLoading() {
   setTimeout(() => {
-    // A frame that nobody has looked at loads nothing.
+    // A frame loads nothing until it has been on the screen.
     if (root.dataset.lab === "unseen") return watchLoading();
     const note = document.querySelector(".first-picture-time");
     if (!note || root.dataset.lab === "broken") return;
-    const again = element("button", { type: "button", className: "link" }, "Reload?");
+    const again = element("button", { type: "button", className: "link" }, t("loading-reload"));
     again.addEventListener("click", () => location.reload());
-    note.replaceChildren("This takes long. ", again);
+    note.replaceChildren(t("loading-slow"), " ", again);
   }, PATIENCE_MS);
 }
 watchLoading();
@@ -82,7 +83,7 @@ export function keepCourse(onNew) {
     const registration = await navigator.serviceWorker?.register(new URL("service-worker.js", import.meta.url)).catch(() => null);
     if (!registration) return;
     const tell = (/** @type {ServiceWorker | null} */ worker) => {
-      // The first one replaces nothing.
+      // The first service worker replaces no older release.
       if (worker?.state !== "installed" || !navigator.serviceWorker.controller) return;
       onNew(() => {
         navigator.serviceWorker.addEventListener("controllerchange", () => location.reload(), { once: true });

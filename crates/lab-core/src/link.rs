@@ -8,6 +8,7 @@
 //! A link contains the text compressed and in base64url after `#v1.`. The browser does that for the
 //! page, and `lab::link` for the command `lab`.
 
+use catalogue::{Arg, Message, msg};
 use script::ScriptError;
 use thiserror::Error;
 
@@ -23,7 +24,7 @@ pub const TEXT_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub const EVENT_MAX: u64 = 2_000_000;
 /// As [`TEXT_BYTES_MAX`], for files: more than a full lab saves.
 pub const FILE_BYTES_MAX: usize = 128 * 1024 * 1024;
-/// As [`EVENT_MAX`], for files: their reader sees how far the way there is.
+/// As [`EVENT_MAX`], for files: the page shows its progress while it replays them.
 pub const FILE_EVENT_MAX: u64 = 1_000_000_000;
 
 const PLACE: &str = "# belongs to ";
@@ -32,7 +33,17 @@ const TITLE: &str = "# title ";
 /// Maximum number of characters in a title.
 pub const TITLE_CHARS_MAX: usize = 80;
 
-/// Error when opening a link or file.
+/// Where a shared session came from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// The page's address.
+    Link,
+    /// A file that the reader chose.
+    File,
+}
+
+/// Error when opening a link or file. `Display` is for the command `lab`; the page shows
+/// [`LinkError::message`].
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum LinkError {
     /// The fragment does not come from this lab.
@@ -77,6 +88,35 @@ pub enum LinkError {
     /// Its script is invalid.
     #[error("its script cannot be read: {0}")]
     Script(#[from] ScriptError),
+}
+
+impl LinkError {
+    /// The error as a sentence for the page.
+    pub fn message(&self) -> Message {
+        let count = |number: usize| Arg::Count(number as u64);
+        let mebibytes = |bytes: usize| bytes / (1024 * 1024);
+        match self {
+            LinkError::Foreign => msg!("link-error-foreign"),
+            LinkError::Version(version) => msg!("link-error-version", version),
+            LinkError::Damaged => msg!("link-error-damaged"),
+            LinkError::TooLong(bytes) => {
+                msg!("link-error-too-long", bytes = count(*bytes), max = count(FRAGMENT_BYTES_MAX))
+            }
+            LinkError::TooLarge => msg!("link-error-too-large", max = mebibytes(TEXT_BYTES_MAX)),
+            LinkError::TooFar(event) => {
+                msg!("link-error-too-far", event = Arg::Count(*event), max = Arg::Count(EVENT_MAX))
+            }
+            LinkError::FileTooLarge => {
+                msg!("link-error-file-too-large", max = mebibytes(FILE_BYTES_MAX))
+            }
+            LinkError::FileTooFar(event) => {
+                let (event, max) = (Arg::Count(*event), Arg::Count(FILE_EVENT_MAX));
+                msg!("link-error-file-too-far", event, max)
+            }
+            LinkError::Differs { .. } => msg!("link-error-differs"),
+            LinkError::Script(error) => msg!("link-error-script", error = error.to_string()),
+        }
+    }
 }
 
 /// A session as text, with the lesson it belongs to and what was open.

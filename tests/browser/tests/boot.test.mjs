@@ -16,7 +16,7 @@ test("a panic shows the error and the script as text", ({ lab }) =>
   lab.visit(PAGE, {}, async (page) => {
     await alive(page);
     await page.evaluate((script) => {
-      raftLab.keep("trial", script);
+      raftLab.keep("trial", script, true);
       raftLab.panic("assertion failed: <b>terms</b> at core.rs:7");
     }, HOSTILE);
     assert.equal(await broken(page).getAttribute("role"), "alert");
@@ -91,7 +91,7 @@ test("restarting keeps the script, starting from scratch discards it", ({ lab })
     const kept = () => page.evaluate((key) => localStorage.getItem(key), stored("session:trial"));
     const breakWith = (script) =>
       page.evaluate((script) => {
-        raftLab.keep("trial", script);
+        raftLab.keep("trial", script, true);
         raftLab.panic("trial");
       }, script);
     await alive(page);
@@ -122,7 +122,7 @@ test("the script can be copied", ({ lab }) =>
   lab.visit(PAGE, { permissions: ["clipboard-read", "clipboard-write"] }, async (page) => {
     await alive(page);
     await page.evaluate((script) => {
-      raftLab.keep("trial", script);
+      raftLab.keep("trial", script, true);
       raftLab.panic("trial");
     }, HOSTILE);
     await page.getByRole("alert").getByRole("button", { name: "Copy" }).click();

@@ -1,0 +1,34 @@
+### The card around the picture, the current goal, and the embedded lab.
+
+lab-setup-failed = The cluster could not be set up: { $error }
+lab-reloading = Reloading the lab…
+card-show-diagram = Show the diagram
+card-hide-diagram = Hide the diagram
+card-undo-cut = Undo the cut
+lesson-play-all-solutions = Play all solutions
+
+## Puzzles that the reader must solve without the picture.
+
+cover-explanation = The picture is covered until you fix the cause.
+# “etcdctl” and “journal n1” are commands.
+cover-advice = Investigate with etcdctl. To read a node’s log, type journal n1.
+# The name of the group around the Play button, for screen readers.
+cover-time = Time
+cover-play = Play
+cover-pause = Pause
+
+## The bar with the current goal.
+
+current-goal-count = { $reached }/{ $count }
+# $because is the lesson's explanation of the goal.
+current-goal-solved = Solved. { $because }
+current-goal-all-reached = All goals reached
+current-goal-next-cluster = Next cluster
+
+## A lab that is embedded in another page.
+
+embed-open-in-lab = Open in Raft Lab
+embed-open-in-lab-title = Open this moment in Raft Lab
+embed-story-next = Next
+embed-story-restart = Start again
+embed-task-done = Done
