@@ -20,6 +20,7 @@
 )]
 
 mod app;
+#[cfg(debug_assertions)]
 mod fingerprint;
 mod page;
 mod panels;

@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use lab_core::clock::{Clock, Driver, EVENTS_PER_CHECK};
 use lab_core::explain::view::{GoalView, StageView};
-use lab_core::link::{LinkError, Shared};
+use lab_core::link::{LinkError, Shared, Source};
 use lab_core::session::{Issued, Pasting, Progress, Session};
 
 use self::memory::MemoryGuard;
@@ -50,8 +50,7 @@ pub(crate) enum Redraw {
 
 /// A session from a link or file that replaced the one on the page.
 pub(crate) struct Loaded {
-    /// Where it came from: "a link", "a file".
-    pub(crate) source: &'static str,
+    pub(crate) source: Source,
     pub(crate) shared: Shared,
     /// Whether the replay ended in the state that was saved.
     pub(crate) is_same: bool,
@@ -86,7 +85,7 @@ pub(crate) struct SessionController {
     paste: Option<Pasting>,
     memory: MemoryGuard,
     /// A session that was loaded and is still being replayed.
-    loading: Option<(&'static str, Shared)>,
+    loading: Option<(Source, Shared)>,
 }
 
 impl SessionController {
@@ -364,9 +363,9 @@ impl SessionController {
         self.session.complete(line)
     }
 
-    /// The line that undo takes back.
+    /// The line that undo takes back, unless it takes back a whole playback.
     pub(crate) fn undo_line(&self) -> Option<&str> {
-        if self.played_last() { Some("what was played") } else { self.session.undoes() }
+        self.session.undoes().filter(|_| !self.played_last())
     }
 
     /// The line that redo runs again.
@@ -398,7 +397,7 @@ impl SessionController {
     ///
     /// # Errors
     /// Its script is not valid; nothing is changed then.
-    pub(crate) fn load(&mut self, source: &'static str, shared: Shared) -> Result<(), LinkError> {
+    pub(crate) fn load(&mut self, source: Source, shared: Shared) -> Result<(), LinkError> {
         self.session.load(&shared.text)?;
         self.clock.playing = false;
         self.session.arrive(REPLAY_AT_ONCE);

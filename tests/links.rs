@@ -198,7 +198,7 @@ fn loading_a_session_is_undone_like_anything_else() {
     // It remembers that it is not the reader's own, and is the same otherwise.
     let opened = session.saved().replace("# opened from a link or file\n", "");
     assert_eq!(opened, other.saved());
-    assert_eq!(session.undoes(), Some("open another session"));
+    assert_eq!(session.undoes(), Some(Session::OPENED));
     assert!(session.undo());
     assert_eq!((session.cluster().trace_hash(), session.saved()), (hash, before));
 }

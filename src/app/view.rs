@@ -308,6 +308,7 @@ fn tools_state(controller: &SessionController, simple: bool) -> ToolsState {
         nodes: u8::try_from(stage.nodes.len()).unwrap_or(u8::MAX),
         roster: Roster::of(stage),
         any_cut: stage.links.iter().any(|link| link.cut || link.clogged),
+        undoes_playback: controller.played_last(),
         undo_line: controller.undo_line().map(str::to_owned),
         redo_line: controller.redo_line().map(str::to_owned),
     }

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use catalogue::{Arg, t};
 use lab_core::explain::view::{RequestView, WriterView};
 use yew::prelude::*;
 
@@ -32,22 +33,19 @@ pub(super) fn Clients(props: &ClientsProps) -> Html {
     let writer = html! {
         <label class="check">
             <input type="checkbox" role="switch" checked={writer.is_on} onchange={toggle} />
-            <span>{ "A client writes twice a second" }</span>
+            <span>{ t!("clients-writer") }</span>
         </label>
     };
     if !any_client {
         return html! {
             <>
                 { writer }
-                <p class="empty">{ "No client requests yet. Write or read a key." }</p>
+                <p class="empty">{ t!("clients-empty") }</p>
             </>
         };
     }
-    let caption = if options.only_unknown {
-        "Unanswered requests: the client can’t tell whether they succeeded"
-    } else {
-        "Requests, newest first"
-    };
+    let caption =
+        if options.only_unknown { t!("clients-caption-unknown") } else { t!("clients-caption") };
     let filter = on_action.reform(move |only_unknown| {
         Action::SetPanelOptions(PanelOptions { only_unknown, ..options })
     });
@@ -55,33 +53,39 @@ pub(super) fn Clients(props: &ClientsProps) -> Html {
         let requests_max = options.requests_max + REQUESTS_PER_PAGE;
         Action::SetPanelOptions(PanelOptions { requests_max, ..options })
     });
+    let filters = [(false, t!("clients-filter-all")), (true, t!("clients-filter-unknown"))];
     let rows = requests.iter().take(options.requests_max);
     html! {
-        <div class="scroll" tabindex="0" role="region" aria-label="Clients">
+        <div class="scroll" tabindex="0" role="region" aria-label={t!("clients-label")}>
             <div class="clients-head">
-                { choices("Which requests", &FILTERS, options.only_unknown, &filter) }
+                { choices(t!("clients-filters"), &filters, options.only_unknown, &filter) }
                 { writer }
             </div>
-            { table(caption.to_owned(), &COLUMNS, rows.map(|it| row(it, on_action)).collect()) }
+            { table(caption, &columns(), rows.map(|it| row(it, on_action)).collect()) }
             if requests.is_empty() {
-                <p class="empty">{ "None." }</p>
+                <p class="empty">{ t!("clients-none") }</p>
             }
             if requests.len() > options.requests_max {
                 <button type="button" class="button" onclick={show_older}>
-                    { "Older requests" }
+                    { t!("clients-older") }
                 </button>
             }
         </div>
     }
 }
 
-const FILTERS: [(bool, &str); 2] = [(false, "All"), (true, "Unknown")];
-const COLUMNS: [&str; 5] = ["client", "asked", "at", "took", "the client knows"];
+fn columns() -> [String; 5] {
+    [
+        t!("clients-column-client"),
+        t!("clients-column-request"),
+        t!("clients-column-time"),
+        t!("clients-column-duration"),
+        t!("clients-column-state"),
+    ]
+}
 
 fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
-    // The accessible name starts with the visible text.
-    let jump = |event: u64, time: String, what: &str| {
-        let name = format!("{time}, {what} {}: to event {}", request.request, words::count(event));
+    let jump = |event: u64, time: String, name: String| {
         html! {
             <button
                 type="button"
@@ -93,34 +97,40 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
             </button>
         }
     };
-    let took = |end_micros: u64| words::span(end_micros.saturating_sub(request.at_micros));
-    let mut answer = words::cut(&request.answer, 120);
+    let start = {
+        let (time, event) = (words::seconds(request.at_micros), Arg::Count(request.seq));
+        let name = t!("clients-go-to-start", time, request = request.request, event);
+        jump(request.seq, time, name)
+    };
+    let end = request.ended.map(|(seq, at_micros)| {
+        let time = words::span(at_micros.saturating_sub(request.at_micros));
+        let name =
+            t!("clients-go-to-end", time, request = request.request, event = Arg::Count(seq));
+        jump(seq, time, name)
+    });
+    let mut answer = words::cut(&request.answer.to_string(), 120);
     if let Some(revision) = request.revision {
-        answer.push_str(&format!(", revision {revision}"));
+        answer = t!("clients-answer-and-revision", answer, revision);
     }
     html! {
         <tr key={request.call}>
             <th scope="row">
                 { &request.client }
                 if let Some(node) = request.node {
-                    <small>{ format!(" via {}", words::node(node)) }</small>
+                    <small>{ " " }{ t!("clients-via", node = words::node(node)) }</small>
                 }
             </th>
             <td><code><bdi>{ words::cut(&request.request, 80) }</bdi></code></td>
-            <td>{ jump(request.seq, words::seconds(request.at_micros), "the client asks") }</td>
-            <td>
-                if let Some((event, at_micros)) = request.ended {
-                    { jump(event, took(at_micros), "the end of") }
-                }
-            </td>
+            <td>{ start }</td>
+            <td>{ end }</td>
             <td data-knows={words::knows_class(request.knows)}>
                 { words::knows(request.knows) }
                 <small><bdi>{ format!(" {answer}") }</bdi></small>
                 if let Some(explanation) = words::knows_explanation(request.knows) {
                     <p class="remark">{ explanation }</p>
                 }
-                if !request.seen.is_empty() {
-                    <p class="remark">{ format!("What really happened: {}.", request.seen) }</p>
+                if let Some(fate) = request.fate {
+                    <p class="remark">{ t!("clients-fate", fate = fate.to_string()) }</p>
                 }
             </td>
         </tr>

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use catalogue::t;
 use lab_core::explain::view::{FeedItem, Mark};
 
 use crate::session_controller::feed::Feed;
@@ -24,15 +25,18 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    pub(crate) const ALL: [(Kind, &'static str); 7] = [
-        (Kind::All, "All"),
-        (Kind::Elections, "Elections"),
-        (Kind::Faults, "Faults"),
-        (Kind::Clients, "Clients"),
-        (Kind::Commits, "Commits"),
-        (Kind::Members, "Members"),
-        (Kind::Violations, "Violations"),
-    ];
+    /// All filters, with their names.
+    pub(crate) fn choices() -> [(Kind, String); 7] {
+        [
+            (Kind::All, t!("events-filter-all")),
+            (Kind::Elections, t!("events-filter-elections")),
+            (Kind::Faults, t!("events-filter-faults")),
+            (Kind::Clients, t!("events-filter-clients")),
+            (Kind::Commits, t!("events-filter-commits")),
+            (Kind::Members, t!("events-filter-members")),
+            (Kind::Violations, t!("events-filter-violations")),
+        ]
+    }
 
     fn includes(self, mark: Mark) -> bool {
         let of = match mark {
@@ -47,11 +51,14 @@ impl Kind {
     }
 }
 
+/// An event with its position in the feed.
+pub(crate) type Listed = (usize, Arc<FeedItem>);
+
 /// The events listed, nearest to the current one first, and the number of others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Window {
-    pub(crate) past: Vec<Arc<FeedItem>>,
-    pub(crate) future: Vec<Arc<FeedItem>>,
+    pub(crate) past: Vec<Listed>,
+    pub(crate) future: Vec<Listed>,
     pub(crate) earlier: usize,
     pub(crate) later: usize,
 }
@@ -59,34 +66,35 @@ pub(crate) struct Window {
 /// The events of a kind around event `seq`, with `pages` pages of earlier ones.
 pub(crate) fn window(feed: &Feed, kind: Kind, seq: u64, pages: usize) -> Window {
     let now = feed.until(seq);
-    let mut before = feed.iter().rev().skip(feed.len() - now);
+    let mut before = (0..now).rev().zip(feed.iter().rev().skip(feed.len() - now));
     let (past, earlier) = nearest(&mut before, kind, PAGE * pages);
-    let (future, later) = nearest(&mut feed.since(now), kind, FUTURE_MAX);
+    let (future, later) = nearest(&mut (now..feed.len()).zip(feed.since(now)), kind, FUTURE_MAX);
     Window { past, future, earlier, later }
 }
 
 /// The first `max` events of a kind, and the number of further ones.
 fn nearest<'a>(
-    items: &mut impl ExactSizeIterator<Item = &'a Arc<FeedItem>>,
+    items: &mut impl ExactSizeIterator<Item = (usize, &'a Arc<FeedItem>)>,
     kind: Kind,
     max: usize,
-) -> (Vec<Arc<FeedItem>>, usize) {
+) -> (Vec<Listed>, usize) {
     let mut listed = Vec::new();
     while listed.len() < max
-        && let Some(item) = items.find(|item| kind.includes(item.mark))
+        && let Some((place, item)) = items.find(|(_, item)| kind.includes(item.mark))
     {
-        listed.push(item.clone());
+        listed.push((place, item.clone()));
     }
     // A long list is not read to its end only to be counted.
     let others = match kind {
         Kind::All => items.len(),
-        _ => items.filter(|item| kind.includes(item.mark)).count(),
+        _ => items.filter(|(_, item)| kind.includes(item.mark)).count(),
     };
     (listed, others)
 }
 
 #[cfg(test)]
 mod tests {
+    use lab_core::explain::facts::Fact;
     use lab_core::explain::view::Level;
 
     use super::*;
@@ -99,7 +107,7 @@ mod tests {
             mark: if seq.is_multiple_of(2) { Mark::Leader } else { Mark::Commit },
             node: None,
             term: 1,
-            text: String::new(),
+            fact: Fact::LineRan { line: "heal".into() },
             cause: None,
         };
         (0..events).map(|seq| Arc::new(item(seq))).collect::<Vec<_>>().into()
@@ -111,8 +119,8 @@ mod tests {
         let shown = window(&feed, Kind::All, 499, 1);
         assert_eq!((shown.past.len(), shown.future.len()), (PAGE, FUTURE_MAX));
         assert_eq!((shown.earlier, shown.later), (500 - PAGE, 500 - FUTURE_MAX));
-        assert_eq!(shown.past.first().map(|item| item.seq), Some(499));
-        assert_eq!(shown.future.first().map(|item| item.seq), Some(500));
+        assert_eq!(shown.past.first().map(|(place, item)| (*place, item.seq)), Some((499, 499)));
+        assert_eq!(shown.future.first().map(|(place, item)| (*place, item.seq)), Some((500, 500)));
         let all = window(&feed, Kind::All, 999, 7);
         assert_eq!((all.past.len(), all.earlier, all.later), (1_000, 0, 0));
         assert_eq!(window(&feed, Kind::Commits, 999, 9).past.len(), 500);

@@ -3,11 +3,14 @@
 
 use std::sync::Arc;
 
+use catalogue::{Arg, t};
+use lab_core::explain::facts::Trigger;
 use lab_core::explain::view::{CauseView, FeedItem};
+use lab_core::lesson::{Inline, inline};
 use yew::prelude::*;
 
 use super::Explanation;
-use super::event_list::{Kind, window};
+use super::event_list::{Kind, Listed, window};
 use super::table::choices;
 use crate::app::action::Action;
 use crate::platform::place;
@@ -47,9 +50,11 @@ pub(super) fn Events(props: &EventsProps) -> Html {
         move |_| pages.set(*pages + 1)
     };
     let shown = window(feed, *kind, *seq, *pages);
-    let event = |event: &Arc<FeedItem>, is_future: bool| {
-        let explanation = explanation.as_ref().filter(|it| it.event == *event);
-        event_item(event, is_future, explanation, on_action)
+    let event = |(place, event): &Listed, is_future: bool| {
+        let explanation = explanation.as_ref().filter(|it| it.event == *event).cloned();
+        html! {
+            <EventItem key={*place} event={event.clone()} {is_future} {explanation} {on_action} />
+        }
     };
     // All items are children of one list, each with a key: an event that passes from the future
     // into the past keeps its element, and with it the focus.
@@ -58,46 +63,48 @@ pub(super) fn Events(props: &EventsProps) -> Html {
             class="events scroll"
             tabindex="0"
             role="region"
-            aria-label="Events, newest first"
+            aria-label={t!("events-label")}
         >
-            { choices("Which events", &Kind::ALL, *kind, &choose_kind) }
+            { choices(t!("events-filters"), &Kind::choices(), *kind, &choose_kind) }
             <ol>
                 { for (shown.later > 0).then(|| html! {
                     <li key="later" class="hint">
-                        { format!("{} later", words::events(shown.later as u64)) }
+                        { t!("events-later", count = Arg::Count(shown.later as u64)) }
                     </li>
                 }) }
                 { for shown.future.iter().rev().map(|it| event(it, true)) }
                 <li key="now" class="now" aria-current="step">
-                    { format!(
-                        "now: event {}, {}",
-                        words::count(*seq),
-                        words::seconds(*now_micros)
-                    ) }
+                    { t!("events-now", event = Arg::Count(*seq), time = words::seconds(*now_micros)) }
                 </li>
                 { for shown.past.iter().map(|it| event(it, false)) }
             </ol>
             if shown.earlier > 0 {
                 <button type="button" class="button" onclick={show_more}>
-                    { format!("Earlier: {} more", words::count(shown.earlier as u64)) }
+                    { t!("events-earlier", count = Arg::Count(shown.earlier as u64)) }
                 </button>
             }
         </div>
     }
 }
 
-fn event_item(
-    event: &Arc<FeedItem>,
+#[derive(Properties, PartialEq)]
+struct EventItemProps {
+    event: Arc<FeedItem>,
     is_future: bool,
-    explanation: Option<&Explanation>,
-    on_action: &Callback<Action>,
-) -> Html {
-    let FeedItem { seq, at_micros, level, term, ref text, cause, .. } = **event;
+    explanation: Option<Explanation>,
+    on_action: Callback<Action>,
+}
+
+/// One event. As a component, it formats its texts when it changes and not at every frame.
+#[component]
+fn EventItem(props: &EventItemProps) -> Html {
+    let EventItemProps { event, is_future, explanation, on_action } = props;
+    let FeedItem { seq, at_micros, level, term, cause, .. } = **event;
+    let text = event.fact.to_string();
     let explained = explanation.is_none().then(|| event.clone());
     let seek = |seq: u64| on_action.reform(move |_: MouseEvent| Action::Seek(seq));
     html! {
         <li
-            key={format!("{seq} {text}")}
             data-level={words::level(level)}
             data-hue={words::hue(term)}
             data-future={is_future.then_some("")}
@@ -105,15 +112,15 @@ fn event_item(
             <button
                 type="button"
                 class="event"
-                title="Go to this event"
+                title={t!("events-go")}
                 onclick={seek(seq)}
             >
                 <span class="event-time">{ words::seconds(at_micros) }</span>
                 <span class="event-sign" aria-hidden="true" />
                 <span class="event-text">
-                    { text }
-                    if is_future {
-                        <small>{ " (still to come)" }</small>
+                    { &text }
+                    if *is_future {
+                        <small>{ " " }{ t!("events-future") }</small>
                     }
                 </span>
             </button>
@@ -121,7 +128,7 @@ fn event_item(
                 <button
                     type="button"
                     class="event-cause"
-                    aria-label={format!("because of event {}: go there", words::count(cause))}
+                    aria-label={t!("events-go-to-cause", event = Arg::Count(cause))}
                     onclick={seek(cause)}
                 >
                     { format!("← {}", words::count(cause)) }
@@ -133,7 +140,7 @@ fn event_item(
                 aria-expanded={explanation.is_some().to_string()}
                 onclick={on_action.reform(move |_| Action::ExplainEvent(explained.clone()))}
             >
-                { "why?" }
+                { t!("events-why") }
                 <span class="hidden-text">{ format!(" {text}") }</span>
             </button>
             if let Some(explanation) = explanation {
@@ -146,26 +153,28 @@ fn event_item(
 /// The causes of an event, the latest first.
 fn causes(chain: &[CauseView], on_action: &Callback<Action>) -> Html {
     let end = match chain.last().map(|first| first.cause) {
-        Some(Some(earlier)) => format!("… and before that, event {}", words::count(earlier)),
-        Some(None) => "This is where it started.".to_owned(),
-        None => "No earlier history is kept.".to_owned(),
+        Some(Some(earlier)) => t!("events-causes-go-on", event = Arg::Count(earlier)),
+        Some(None) => t!("events-causes-start"),
+        None => t!("events-causes-none"),
     };
     let seek = |seq: u64| on_action.reform(move |_: MouseEvent| Action::Seek(seq));
     html! {
-        <ol class="why" id={CAUSES_ID} aria-label="Why: back to the first cause">
+        <ol class="why" id={CAUSES_ID} aria-label={t!("events-causes")}>
             for (place, cause) in chain.iter().enumerate() {
                 <li data-hue={words::hue(cause.term)}>
                     <button
                         type="button"
                         class="event"
-                        title={format!("Go to event {}", words::count(cause.seq))}
+                        title={t!("events-go-to", event = Arg::Count(cause.seq))}
                         onclick={seek(cause.seq)}
                     >
                         <span class="event-time">{ words::seconds(cause.at_micros) }</span>
                         <span class="event-number">{ words::count(cause.seq) }</span>
                         <span class="event-text">
-                            { if place > 0 { "because " } else { "" } }
-                            { &cause.text }
+                            if place > 0 {
+                                { t!("events-cause-label") }{ " " }
+                            }
+                            { cause_text(cause) }
                         </span>
                     </button>
                 </li>
@@ -173,4 +182,17 @@ fn causes(chain: &[CauseView], on_action: &Callback<Action>) -> Html {
             <li class="hint">{ end }</li>
         </ol>
     }
+}
+
+/// The sentences of a cause. A line is shown as code; other backticks belong to a client's request.
+fn cause_text(cause: &CauseView) -> Html {
+    let text = cause.to_string();
+    if !matches!(cause.trigger, Trigger::Line(_)) {
+        return text.into();
+    }
+    let piece = |piece| match piece {
+        Inline::Text(text) => html! { { text } },
+        Inline::Code(code) => html! { <code>{ code }</code> },
+    };
+    inline(&text).map(piece).collect()
 }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use catalogue::t;
 use lab_core::explain::view::{FlightView, NodeView, StageView};
 use yew::prelude::*;
 
@@ -20,28 +21,41 @@ pub(super) fn Messages(props: &MessagesProps) -> Html {
     let MessagesProps { stage, on_action } = props;
     let nodes = stage.nodes.iter().map(|node| node_row(node, stage)).collect();
     let messages = stage.flights.iter().map(|it| message_row(it, stage.now_micros, on_action));
-    let caption = format!("Messages under way: {}", stage.flights.len());
+    let caption = t!("messages-caption", count = stage.flights.len());
     html! {
-        <div class="scroll picture" tabindex="0" role="region" aria-label="The picture as a table">
-            { table("Nodes".to_owned(), &NODE_COLUMNS, nodes) }
-            { table(caption, &MESSAGE_COLUMNS, messages.collect()) }
+        <div class="scroll picture" tabindex="0" role="region" aria-label={t!("messages-label")}>
+            { table(t!("messages-nodes"), &node_columns(), nodes) }
+            { table(caption, &message_columns(), messages.collect()) }
         </div>
     }
 }
 
-const NODE_COLUMNS: [&str; 10] = [
-    "node",
-    "role",
-    "term",
-    "voted for",
-    "leader",
-    "log",
-    "on disk",
-    "committed",
-    "applied",
-    "hears no",
-];
-const MESSAGE_COLUMNS: [&str; 7] = ["message", "from", "to", "term", "says", "arrives in", "do"];
+fn node_columns() -> [String; 10] {
+    [
+        t!("messages-column-node"),
+        t!("messages-column-role"),
+        t!("messages-column-term"),
+        t!("messages-column-vote"),
+        t!("messages-column-leader"),
+        t!("messages-column-log"),
+        t!("messages-column-durable"),
+        t!("messages-column-committed"),
+        t!("messages-column-applied"),
+        t!("messages-column-cut-off"),
+    ]
+}
+
+fn message_columns() -> [String; 7] {
+    [
+        t!("messages-column-message"),
+        t!("messages-column-from"),
+        t!("messages-column-to"),
+        t!("messages-column-term"),
+        t!("messages-column-content"),
+        t!("messages-column-arrival"),
+        t!("messages-column-actions"),
+    ]
+}
 
 fn node_row(node: &NodeView, stage: &StageView) -> Html {
     let node_or_dash = |id: Option<u8>| id.map_or_else(|| "–".to_owned(), words::node);
@@ -68,7 +82,7 @@ fn node_row(node: &NodeView, stage: &StageView) -> Html {
 
 fn message_row(message: &FlightView, now_micros: u64, on_action: &Callback<Action>) -> Html {
     let id = format!("m{}", message.id);
-    let button = |name: &'static str, label: String, line: String| {
+    let button = |name: String, label: String, line: String| {
         html! {
             <button
                 type="button"
@@ -81,23 +95,25 @@ fn message_row(message: &FlightView, now_micros: u64, on_action: &Callback<Actio
         }
     };
     let arrives_in = match message.dies_micros {
-        Some(_) => "lost".to_owned(),
+        Some(_) => t!("messages-lost"),
         None => words::span(message.arrives_micros.saturating_sub(now_micros)),
     };
     let cells = [
         words::node(message.from),
         words::node(message.to),
         message.term.to_string(),
-        message.text.clone(),
+        message.content(),
         arrives_in,
     ];
+    let drop_label = t!("messages-drop-label", message = id);
+    let delay_label = t!("messages-delay-label", message = id);
     html! {
         <tr key={message.id}>
             <th scope="row">{ &id }<small>{ format!(" {}", message.name) }</small></th>
             { text_cells(cells) }
             <td class="actions">
-                { button("Drop", format!("Drop {id}"), format!("drop {id}")) }
-                { button("Delay 1 s", format!("Delay 1 s: {id}"), format!("delay {id} 1s")) }
+                { button(t!("messages-drop"), drop_label, format!("drop {id}")) }
+                { button(t!("messages-delay"), delay_label, format!("delay {id} 1s")) }
             </td>
         </tr>
     }

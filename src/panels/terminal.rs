@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use catalogue::{Arg, t};
 use lab_core::explain::view::{Piece, PieceKind, TerminalEntry};
 use yew::prelude::*;
 
@@ -11,7 +12,6 @@ use super::typing::history;
 use crate::app::action::Action;
 use crate::platform::observe::SizeWatch;
 use crate::platform::{dom, prose, share};
-use picture::words;
 
 /// Maximum number of entries shown. Older ones are in the saved script.
 const ENTRIES_MAX: usize = 200;
@@ -92,33 +92,33 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
         let (entries, cleared) = (entries.clone(), *cleared);
         move |on_copied: Callback<bool>| {
             let text: String = entries_after(&entries, cleared).map(transcript).collect();
-            share::copy(&text, on_copied.reform(|(outcome, _)| outcome == "copied"));
+            share::copy(&text, on_copied);
         }
     };
     let shown: Vec<&TerminalEntry> = entries_after(entries, *cleared).collect();
     let hidden = hidden_count(&shown, props.waiting_count, &mut first_shown.borrow_mut());
+    let earlier = Arg::Count((props.earlier + hidden) as u64);
     html! {
         <div class="terminal">
             <div
                 ref={screen}
                 class="terminal-screen"
                 role="group"
-                aria-label="Terminal screen"
+                aria-label={t!("terminal-screen-label")}
                 tabindex="0"
                 {onscroll}
             >
                 if hidden > 0 {
-                    <p class="remark">{ format!("… {} earlier lines", words::count((props.earlier + hidden) as u64)) }</p>
+                    <p class="remark">{ t!("terminal-earlier-lines", count = earlier) }</p>
                 }
                 if shown.is_empty() {
                     <p class="remark">
-                        { "Type a command, or click in the picture to see the command here. Try: \
-                            etcdctl put name john" }
+                        { t!("terminal-empty", command = "etcdctl put name john") }
                     </p>
                 }
                 // Nothing but keyed entries: then a new one is added, and the others are not read out
                 // again.
-                <div role="log" aria-label="Terminal output">
+                <div role="log" aria-label={t!("terminal-output-label")}>
                 for entry in shown.iter().copied().skip(hidden) {
                     <div key={entry.id} class="entry">
                         <div class="typed">
@@ -126,9 +126,9 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                             { line(entry) }
                         </div>
                         { for entry.pieces(entries.iter()).map(output) }
-                        // The prompt tells of the default client's command.
+                        // The prompt shows this for the default client's command.
                         if entry.exit.is_none() && !client(entry).is_empty() && !*reads_input {
-                            <p class="remark">{ "waiting for an answer…" }</p>
+                            <p class="remark">{ t!("terminal-waiting-for-answer") }</p>
                         }
                     </div>
                 }
@@ -138,22 +138,28 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                         <span class="prompt">{ "… " }</span>
                         { text }
                         <small>
-                            { if props.stopped { " can’t run: the run has stopped. Undo it" }
-                            else { " waits until a command has ended" } }
+                            { " " }
+                            if props.stopped {
+                                { t!("terminal-line-stopped") }
+                            } else {
+                                { t!("terminal-line-waits") }
+                            }
                         </small>
                     </div>
                 }
                 if let Some(more @ 1..) = props.waiting_count.checked_sub(WAITING_MAX) {
-                    <p class="remark">{ format!("… {} more", words::count(more as u64)) }</p>
+                    <p class="remark">
+                        { t!("terminal-more-lines", count = Arg::Count(more as u64)) }
+                    </p>
                 }
             </div>
             if dom::by_id("current-goal").is_some() {
                 <button type="button" class="hop" onclick={|_| prose::focus_goal()}>
-                    { "Back to the goal" }
+                    { t!("terminal-back-to-goal") }
                 </button>
             }
             if let Some(line) = to_type {
-                <p class="to-type">{ "Type: " }<code>{ line }</code></p>
+                <p class="to-type">{ t!("terminal-type-label") }{ " " }<code>{ line }</code></p>
             }
             <Prompt
                 history={Rc::new(history(entries))}

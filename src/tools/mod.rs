@@ -4,6 +4,7 @@ mod partition;
 
 use catalogue::t;
 use lab_core::explain::roster::Roster;
+use lab_core::session::Session;
 use picture::icon::{self, icon};
 use picture::words;
 use yew::prelude::*;
@@ -27,6 +28,8 @@ pub(crate) struct ToolsState {
     pub(crate) roster: Roster,
     /// Whether any link is cut or clogged.
     pub(crate) any_cut: bool,
+    /// Whether undo takes back everything that the page has just played.
+    pub(crate) undoes_playback: bool,
     /// The line that undo takes back.
     pub(crate) undo_line: Option<String>,
     /// The line that redo runs again.
@@ -45,13 +48,18 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
     let run = |line: String| on_action.reform(move |_: MouseEvent| Action::Run(line.clone()));
     let is_size = |count: u8| usize::from(count) == state.roster.ids.len();
     let undo = match &state.undo_line {
+        _ if state.undoes_playback => t!("tools-undo-playback"),
+        Some(line) if line == Session::OPENED => t!("tools-undo-opening"),
         Some(line) => t!("tools-undo-line", line = words::cut(line, TITLE_LINE_MAX)),
         None => t!("tools-undo"),
     };
     let redo = match &state.redo_line {
+        Some(line) if line == Session::OPENED => t!("tools-redo-opening"),
         Some(line) => t!("tools-redo-line", line = words::cut(line, TITLE_LINE_MAX)),
         None => t!("tools-redo"),
     };
+    let undo_action = (state.undoes_playback || state.undo_line.is_some()).then_some(Action::Undo);
+    let redo_action = state.redo_line.is_some().then_some(Action::Redo);
     html! {
         <div class="tools" role="group" aria-label={t!("tools-name")}>
             if !state.simple {
@@ -85,8 +93,8 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
                 </button>
             }
             <div class="tools-end">
-                { history_button(undo, icon::UNDO, &state.undo_line, Action::Undo, on_action) }
-                { history_button(redo, icon::REDO, &state.redo_line, Action::Redo, on_action) }
+                { history_button(undo, icon::UNDO, undo_action, on_action) }
+                { history_button(redo, icon::REDO, redo_action, on_action) }
                 <button
                     type="button"
                     class="button"
@@ -118,12 +126,11 @@ fn add_node_button(node: String, on_action: &Callback<Action>) -> Html {
     }
 }
 
-/// The Undo or Redo button. It does nothing if there is no `line` to undo or redo.
+/// The Undo or Redo button. It does nothing without an `action`.
 fn history_button(
     title: String,
     path: &'static str,
-    line: &Option<String>,
-    action: Action,
+    action: Option<Action>,
     on_action: &Callback<Action>,
 ) -> Html {
     html! {
@@ -132,10 +139,10 @@ fn history_button(
             class="button"
             data-kind="icon"
             // Not `disabled`, which would take the focus from it.
-            aria-disabled={line.is_none().then_some("true")}
+            aria-disabled={action.is_none().then_some("true")}
             aria-label={title.clone()}
             {title}
-            onclick={line.is_some().then(|| on_action.reform(move |_: MouseEvent| action.clone()))}
+            onclick={action.map(|action| on_action.reform(move |_: MouseEvent| action.clone()))}
         >
             { icon(path) }
         </button>

@@ -1,5 +1,6 @@
 //! Contents of the timeline, in per cent of its length: bands for terms, marks for events.
 
+use catalogue::t;
 use lab_core::explain::view::{FeedItem, Mark};
 
 use crate::session_controller::feed::Feed;
@@ -25,6 +26,8 @@ pub(crate) struct Band {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Tick {
     pub(crate) at: f64,
+    pub(crate) mark: Mark,
+    /// Name of the mark in style sheets.
     pub(crate) kind: &'static str,
 }
 
@@ -92,17 +95,17 @@ pub(crate) fn chart(index: &MarkIndex, end: u64) -> Chart {
             width,
             term: item.term,
             text: match width {
-                wide if wide > 22.0 => format!("term {} · {leader}", item.term),
-                narrow if narrow > 6.0 => format!("t{}", item.term),
+                wide if wide > 22.0 => t!("timeline-band", term = item.term, leader),
+                narrow if narrow > 6.0 => t!("timeline-band-short", term = item.term),
                 _ => String::new(),
             },
         });
     }
     let position = |place: &usize| feed.get(*place).map_or(0.0, |item| per_cent(item.seq));
-    for ((_, kind), places) in KINDS.into_iter().zip(&index.ticks) {
+    for ((mark, kind), places) in KINDS.into_iter().zip(&index.ticks) {
         let mut next = 0;
         while let Some(at) = places.get(next).map(position) {
-            chart.ticks.push(Tick { at, kind });
+            chart.ticks.push(Tick { at, mark, kind });
             next = places.partition_point(|place| position(place) - at < MARK_DISTANCE_MIN);
         }
     }
@@ -129,6 +132,7 @@ pub(crate) fn near(feed: &Feed, seq: u64, end: u64) -> (Option<u64>, Option<&Fee
 mod tests {
     use std::sync::Arc;
 
+    use lab_core::explain::facts::Fact;
     use lab_core::explain::view::Level;
 
     use super::*;
@@ -141,7 +145,7 @@ mod tests {
             mark,
             node: Some(4),
             term,
-            text: String::new(),
+            fact: Fact::LineRan { line: "heal".into() },
             cause: None,
         })
     }

@@ -1,5 +1,7 @@
 //! The timeline: bands for terms, marks for events, and a slider over them that goes to any event.
 
+use catalogue::{Arg, t};
+use lab_core::explain::view::Mark;
 use yew::prelude::*;
 
 use super::TimelineData;
@@ -80,8 +82,8 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
                 max={end.to_string()}
                 step="1"
                 value={seq.to_string()}
-                aria-label="Event"
-                aria-valuetext={format!("event {}, {moment}", words::count(*seq))}
+                aria-label={t!("timeline-label")}
+                aria-valuetext={t!("timeline-position", event = Arg::Count(*seq), time = moment)}
                 {oninput}
                 {onkeydown}
             />
@@ -93,12 +95,12 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
 fn tooltip(share: f64, data: &TimelineData, end: u64) -> Html {
     let seq = (share * end as f64).round_ties_even() as u64;
     let (micros, event) = near(&data.feed, seq, end);
-    let mut text = format!("event {}", words::count(seq));
+    let mut text = t!("timeline-event", event = Arg::Count(seq));
     if let Some(micros) = micros {
         text.push_str(&format!(" · {}", words::span(micros / 10_000 * 10_000)));
     }
     if let Some(event) = event {
-        text.push_str(&format!(" · {}", words::cut(&event.text, 60)));
+        text.push_str(&format!(" · {}", words::cut(&event.fact.to_string(), 60)));
     }
     let x = 100.0 * share;
     let (anchor, dx) = match x {
@@ -166,13 +168,13 @@ fn Picture(props: &PictureProps) -> Html {
 }
 
 fn tick_path(tick: &Tick) -> &'static str {
-    match tick.kind {
-        "fault" => "M0 4V36",
-        "election" => "M0 35.500l4 7h-8Z",
-        "members" => "M0 4V36M-3 8l3-4 3 4Z",
-        "violation" => "M-4 3l8 8M4 3l-8 8M0 11V36",
-        "client" => "M0 36.500a2.500 2.500 0 1 0 .01 0Z",
-        _ => "M0 36v5",
+    match tick.mark {
+        Mark::Fault => "M0 4V36",
+        Mark::Election => "M0 35.500l4 7h-8Z",
+        Mark::Members => "M0 4V36M-3 8l3-4 3 4Z",
+        Mark::Violation => "M-4 3l8 8M4 3l-8 8M0 11V36",
+        Mark::Client => "M0 36.500a2.500 2.500 0 1 0 .01 0Z",
+        Mark::Commit | Mark::Leader | Mark::StepDown => "M0 36v5",
     }
 }
 

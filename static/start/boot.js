@@ -112,8 +112,6 @@ async function start() {
   const script = import(programScript);
   const [module] = await Promise.all([script, loadWords("lab"), followLink(), painted()]);
   await module.default({ module_or_path: program });
-  // For the tests: a run must have the same trace here and natively.
-  if (module.traceHash) raftLab.traceHash = module.traceHash;
   if (root.dataset.lab !== "broken") root.dataset.lab = "ready";
 }
 

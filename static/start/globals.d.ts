@@ -56,8 +56,6 @@ interface RaftLab {
   playLines(lines: string): void;
   themeChanged(): void;
 
-  /** For the tests: the hash of a run from this seed. */
-  traceHash?(seed: bigint): string;
 }
 
 declare var raftLab: RaftLab;

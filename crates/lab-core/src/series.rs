@@ -1,13 +1,15 @@
-//! A session as numbers over time, for charts: how long writes took, how they ended, who led.
+//! A session as numbers over time, for charts: how long writes took, how they ended, which node led.
 //!
 //! A chart keeps a [`Series`], and calls [`Series::take`] before it draws. That reads only what is
 //! new, unless the session has changed its timeline. It never changes the session.
 
 pub mod wire;
 
+use catalogue::t;
 use sim::{HistoryRecord, Outcome, span};
 
-use crate::explain::view::{FeedItem, Level, Mark};
+use crate::explain::facts::Fact;
+use crate::explain::view::FeedItem;
 use crate::session::Session;
 
 /// Outcome of a write.
@@ -94,8 +96,8 @@ impl Series {
     /// Reads what is new in a session. Returns whether anything drawn has changed, apart from time.
     pub fn take(&mut self, session: &Session) -> bool {
         let (branch, seq) = (session.branch(), session.seq());
-        let anew = branch != self.branch || seq < self.seq;
-        if anew {
+        let is_new_timeline = branch != self.branch || seq < self.seq;
+        if is_new_timeline {
             *self = Series { branch, ..Series::default() };
         }
         (self.seq, self.now) = (seq, session.now_micros());
@@ -109,7 +111,7 @@ impl Series {
             self.items += 1;
             self.take_item(item);
         }
-        anew || before != (self.writes.len(), self.items)
+        is_new_timeline || before != (self.writes.len(), self.items)
     }
 
     fn take_record(&mut self, record: &HistoryRecord) {
@@ -135,12 +137,11 @@ impl Series {
 
     fn take_item(&mut self, item: &FeedItem) {
         let Some(node) = item.node else { return };
-        let (term, from) = (item.term, item.at_micros);
-        if item.mark == Mark::Leader {
-            self.end_reign(node, from);
-            self.reigns.push(Reign { node, term, from, to: None });
-        } else if ends_a_reign(item) {
-            self.end_reign(node, from);
+        if ends_a_reign(&item.fact) {
+            self.end_reign(node, item.at_micros);
+        }
+        if let Fact::BecameLeader { term, .. } = item.fact {
+            self.reigns.push(Reign { node, term, from: item.at_micros, to: None });
         }
     }
 
@@ -202,11 +203,11 @@ impl Series {
     pub fn write_rows(&self, most: usize) -> Vec<[String; 3]> {
         let row = |write: &Write| {
             let ended = match write.ended {
-                Ended::Acknowledged => "acknowledged",
-                Ended::Failed => "failed",
-                Ended::Unknown => "unknown",
+                Ended::Acknowledged => t!("series-write-acknowledged"),
+                Ended::Failed => t!("series-write-failed"),
+                Ended::Unknown => t!("series-write-unknown"),
             };
-            [span(write.asked_at), ended.to_owned(), span(write.took)]
+            [span(write.asked_at), ended, span(write.took)]
         };
         self.writes.iter().rev().take(most).map(row).collect()
     }
@@ -223,28 +224,35 @@ impl Series {
     /// [`Series::reigns`] for a table: term, leader, from, to.
     pub fn reign_rows(&self) -> Vec<[String; 4]> {
         let row = |reign: &Reign| {
-            let to = reign.to.map_or_else(|| "now".to_owned(), span);
+            let to = reign.to.map_or_else(|| t!("series-reign-open"), span);
             [reign.term.to_string(), format!("n{}", reign.node), span(reign.from), to]
         };
         self.reigns.iter().map(row).collect()
     }
 }
 
-/// Whether the node of this item stops leading: it steps down, or its process ends. The feed
-/// describes what a line does to a node only by the line.
-fn ends_a_reign(item: &FeedItem) -> bool {
-    match item.mark {
-        Mark::StepDown => item.level == Level::Warning,
-        Mark::Fault => {
-            let word = item.text.split(' ').next().unwrap_or_default();
-            matches!(word, "crash" | "tear") || item.text.ends_with("its process ends")
-        }
-        Mark::Election
-        | Mark::Leader
-        | Mark::Client
-        | Mark::Commit
-        | Mark::Members
-        | Mark::Violation => false,
+/// Whether a fact shows that its node no longer leads an earlier term: it has a new role, or its
+/// process has ended.
+fn ends_a_reign(fact: &Fact) -> bool {
+    match fact {
+        Fact::LineEndedProcess { .. }
+        | Fact::Removed { .. }
+        | Fact::SteppedDown { .. }
+        | Fact::StartedPreVote { .. }
+        | Fact::StartedElection { .. }
+        | Fact::BecameLeader { .. } => true,
+        Fact::LineRan { .. }
+        | Fact::Voted { .. }
+        | Fact::RefusedVote { .. }
+        | Fact::GaveUpElection { .. }
+        | Fact::DroppedEntries { .. }
+        | Fact::Committed { .. }
+        | Fact::MembersChanged(_)
+        | Fact::Asked { .. }
+        | Fact::Answered { .. }
+        | Fact::Failed { .. }
+        | Fact::OutcomeUnknown { .. }
+        | Fact::Violated(_) => false,
     }
 }
 

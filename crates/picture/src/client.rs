@@ -1,5 +1,7 @@
 //! The card of a client at the edge of the stage: its last request and what it knows about it.
 
+use catalogue::t;
+use lab_core::explain::facts::Answer;
 use lab_core::explain::view::ClientView;
 use yew::prelude::*;
 
@@ -27,12 +29,15 @@ pub(crate) fn card(client: &ClientView, node: u8, layout: &Layout, at: Point) ->
     let start = Point { x: if is_left { at.x + width } else { at.x }, y: at.y + height / 2.0 };
     let end = Point { x: node.x + rim, y: node.y };
     let knows = words::knows(client.knows);
-    let answer = if client.answer.is_empty() || client.answer == "OK" {
-        knows.to_owned()
-    } else {
-        format!("{knows} · {}", client.answer)
+    let answer = match &client.answer {
+        Answer::Pending | Answer::Done => knows,
+        answer => format!("{knows} · {answer}"),
     };
-    let name = format!("client {}{}", client.name, if client.paused { " · paused" } else { "" });
+    let name = if client.paused {
+        t!("client-card-name-paused", client = client.name)
+    } else {
+        t!("client-card-name", client = client.name)
+    };
     let text = |class: &'static str, line: f64, text: String| {
         html! {
             <text {class} x={px(at.x + em * 0.9)} y={px(at.y + em * line)} font-size={px(em)}>
@@ -41,7 +46,7 @@ pub(crate) fn card(client: &ClientView, node: u8, layout: &Layout, at: Point) ->
         }
     };
     html! {
-        <g key={&*client.name} class="client" data-knows={knows}>
+        <g key={&*client.name} class="client" data-knows={words::knows_class(client.knows)}>
             <path class="client-line" d={format!("M{start}L{end}")} />
             <rect rx="7" x={px(at.x)} y={px(at.y)} width={px(width)} height={px(height)} />
             { text("client-name", 1.45, name) }

@@ -246,35 +246,6 @@ impl Tally {
         (first / width..length.div_ceil(width)).map(bar).collect()
     }
 
-    /// The results as a table of names and values.
-    pub fn rows(&self) -> Vec<[String; 2]> {
-        let row = |name: &str, value: String| [name.to_owned(), value];
-        let millis = |value: Option<u32>| {
-            value.map_or_else(|| "–".to_owned(), |value| span(u64::from(value) * 1_000))
-        };
-        let of_all = |runs: u32| format!("{runs} ({})", share(runs, self.led + self.given_up));
-        let mut rows = vec![
-            row("Runs", (self.led + self.given_up).to_string()),
-            row("Elections, won or not", self.elections().to_string()),
-            row("Runs with a split vote", of_all(self.with_split())),
-            row("Half the runs had a leader within", millis(self.median_ms())),
-            row("95% of runs had a leader within", millis(self.within_ms(95))),
-            row("Longest wait for a leader", span(self.slowest.map_or(0, |run| run.micros))),
-        ];
-        for (split, runs) in self.by_split.iter().enumerate() {
-            let name = match split {
-                0 => "No split vote".to_owned(),
-                1 => "1 split vote".to_owned(),
-                _ => format!("{split} split votes"),
-            };
-            rows.push(row(&name, of_all(*runs)));
-        }
-        if self.given_up > 0 {
-            rows.push(row("No leader within a minute", of_all(self.given_up)));
-        }
-        rows
-    }
-
     /// The bars of [`Tally::histogram`] as a table: time, runs, share.
     pub fn histogram_rows(&self, most: u32) -> Vec<[String; 3]> {
         let row = |bar: &Bar| {

@@ -1,4 +1,4 @@
-//! Describes any event in one sentence: what triggered it, and its effects on its node.
+//! Describes any event: what triggered it, and its effects on its node.
 //!
 //! The feed has only interesting events. "Why?" also leads through the others: messages that
 //! arrive, writes that become durable, clocks that tick.
@@ -6,8 +6,8 @@
 use sim::member::raft_core::{MessageKind, NodeId, RoleKind};
 use sim::{Event, EventKind, NodeState, Sent, SnapshotKind};
 
+use crate::explain::facts::{Content, Effect, Entries, Envelope, Fact, Trigger};
 use crate::explain::view::CauseView;
-use crate::explain::words::join;
 
 /// An event, with the context for its description.
 #[derive(Clone, Debug)]
@@ -17,70 +17,57 @@ pub(crate) struct Step {
     pub(crate) before: Option<NodeState>,
     /// The script line that caused it, if there is one.
     pub(crate) line: Option<String>,
-    /// Text of the feed about a client's call or its end.
-    pub(crate) told: Option<String>,
+    /// Fact of the feed about a client's call or its end.
+    pub(crate) told: Option<Fact>,
 }
 
 /// Describes a step. `cause` is the step that caused it.
 pub(crate) fn say(step: &Step, cause: Option<&Step>) -> CauseView {
     let event = &step.event;
-    let mut text = trigger(step, cause.map(|cause| &cause.event));
-    let effects = effects(step);
-    if !effects.is_empty() {
-        text.push_str(if event.node.is_some() { ": it " } else { ": " });
-        text.push_str(&effects.join(", "));
-    }
     CauseView {
         seq: event.seq.0,
         at_micros: event.at.0,
         node: event.node.map(|node| node.0),
         term: event.state.map_or(0, |state| state.term.0),
-        text,
+        trigger: trigger(step, cause.map(|cause| &cause.event)),
+        effects: effects(step),
         cause: event.cause.map(|cause| cause.0),
     }
 }
 
-/// Describes what triggered an event.
-fn trigger(step: &Step, cause: Option<&Event>) -> String {
-    let event = &step.event;
-    let node = event.node.map_or_else(|| "a node".to_owned(), |node| node.to_string());
-    let told = |otherwise: &str| step.told.clone().unwrap_or_else(|| otherwise.to_owned());
-    match event.kind {
-        EventKind::Start => "the cluster is switched on, and all nodes start".to_owned(),
-        EventKind::Tick => tick(step, &node),
-        EventKind::Expire => format!("a request has waited too long on {node}"),
-        EventKind::Deliver | EventKind::Lose => message(event, &node, cause),
-        EventKind::Report => format!("{node} learns whether the snapshot that it sent has arrived"),
-        EventKind::Persist => format!("what {node} wrote is now safe on its disk"),
-        EventKind::Request => format!("the client's request reaches {node}"),
-        EventKind::Cancel => format!("{node} learns that the client has stopped waiting"),
-        EventKind::Call => told("a client asks"),
-        EventKind::Retry => {
-            "the client retries: it looks for a server that accepts its request".to_owned()
-        }
-        EventKind::Notify => "the watching client is told what has changed".to_owned(),
-        EventKind::Return => told("the client's call ends"),
-        EventKind::Stop => format!("{node} learns that it was removed, and its process ends"),
-        EventKind::Wake => "time stops here: a line was waiting for this moment".to_owned(),
+/// Finds what triggered an event.
+fn trigger(step: &Step, cause: Option<&Event>) -> Trigger {
+    let told = |otherwise| step.told.clone().map_or(otherwise, Trigger::Reported);
+    match step.event.kind {
+        EventKind::Start => Trigger::Start,
+        EventKind::Tick => tick(step),
+        EventKind::Expire => Trigger::RequestExpired,
+        EventKind::Deliver => Trigger::Received(envelope(&step.event, cause)),
+        EventKind::Lose => Trigger::Lost(envelope(&step.event, cause)),
+        EventKind::Report => Trigger::SnapshotReport,
+        EventKind::Persist => Trigger::Persisted,
+        EventKind::Request => Trigger::RequestArrived,
+        EventKind::Cancel => Trigger::RequestCanceled,
+        EventKind::Call => told(Trigger::Call),
+        EventKind::Retry => Trigger::Retry,
+        EventKind::Notify => Trigger::Notify,
+        EventKind::Return => told(Trigger::Return),
+        EventKind::Stop => Trigger::Removed,
+        EventKind::Wake => Trigger::Wake,
         EventKind::Command
         | EventKind::Crash
         | EventKind::Tear
         | EventKind::Restart
         | EventKind::Pause
-        | EventKind::Resume => match &step.line {
-            Some(line) => format!("the line `{line}` runs"),
-            None => "a line runs".to_owned(),
-        },
+        | EventKind::Resume => Trigger::Line(step.line.clone()),
     }
 }
 
-/// Describes a tick by the timer that ran out with it.
-fn tick(step: &Step, node: &str) -> String {
+/// Finds the timer that ran out with a tick.
+fn tick(step: &Step) -> Trigger {
     let role = |state: Option<NodeState>| state.and_then(|state| state.role);
     match (role(step.before), role(step.event.state)) {
-        (Some(RoleKind::Leader), Some(RoleKind::Follower)) => {
-            format!("{node} checks who answered recently: not a quorum (CheckQuorum)")
-        }
+        (Some(RoleKind::Leader), Some(RoleKind::Follower)) => Trigger::QuorumCheck,
         // A candidate asks for votes when the vote for itself is on its disk.
         (before, Some(RoleKind::Candidate | RoleKind::PreCandidate))
             if before != role(step.event.state)
@@ -88,147 +75,95 @@ fn tick(step: &Step, node: &str) -> String {
                 || step.before.map(|state| state.term)
                     != step.event.state.map(|state| state.term) =>
         {
-            format!("{node}’s election timer runs out: it hasn’t heard from a leader for too long")
+            Trigger::ElectionTimer
         }
-        (_, Some(RoleKind::Leader)) if !step.event.sent.is_empty() => {
-            format!("{node}’s heartbeat timer runs out")
-        }
-        _ => format!("{node}'s clock ticks"),
+        (_, Some(RoleKind::Leader)) if !step.event.sent.is_empty() => Trigger::HeartbeatTimer,
+        _ => Trigger::Tick,
     }
 }
 
-/// Describes a message that arrived or was lost.
-fn message(event: &Event, node: &str, cause: Option<&Event>) -> String {
-    let id = event.delivered.or_else(|| event.dropped.first().copied());
-    let sent = cause.and_then(|cause| {
-        let sent = cause.sent.iter().find(|sent| Some(sent.id) == id)?;
-        Some((cause.node?, sent))
-    });
-    let is_lost = event.kind == EventKind::Lose;
-    match sent {
-        Some((from, sent)) if is_lost => {
-            format!("{from}'s {} to {node} is lost: “{}”", sent.kind.name(), says(sent))
-        }
-        Some((from, sent)) => {
-            format!("{node} receives {} from {from}: “{}”", sent.kind.name(), says(sent))
-        }
-        None if is_lost => format!("a message to {node} is lost"),
-        None => format!("{node} receives a message"),
-    }
+/// The message that arrived or was lost in an event, if `cause` sent it.
+fn envelope(event: &Event, cause: Option<&Event>) -> Option<Envelope> {
+    let (id, cause) = (event.delivered.or_else(|| event.dropped.first().copied())?, cause?);
+    let sent = cause.sent.iter().find(|sent| sent.id == id)?;
+    Some(Envelope { from: cause.node?, kind: sent.kind, content: content(sent) })
 }
 
-/// Content of a message, in one line.
-pub(crate) fn says(sent: &Sent) -> String {
+/// Content of a message.
+pub(crate) fn content(sent: &Sent) -> Content {
     let index = sent.index.map_or(0, |index| index.0);
     let term = sent.log_term.map_or(0, |term| term.0);
     let commit = sent.commit.map_or(0, |commit| commit.0);
     let granted = sent.reject == Some(false);
     match sent.kind {
-        MessageKind::Heartbeat => format!("I lead; committed up to {commit}"),
-        MessageKind::HeartbeatReply => "I hear you".to_owned(),
-        MessageKind::AppendEntries => match sent.entries.unwrap_or(0) {
-            0 => format!("do you have entry {index} (term {term})? committed up to {commit}"),
-            1 => format!(
-                "entry {} follows {index} (term {term}); committed up to {commit}",
-                index + 1
-            ),
-            count => format!(
-                "entries {} follow {index} (term {term}); committed up to {commit}",
-                range(index + 1, index + u64::from(count))
-            ),
-        },
-        MessageKind::AppendAccepted => format!("my log equals yours up to {index}"),
+        MessageKind::Heartbeat => Content::Heartbeat { commit },
+        MessageKind::HeartbeatReply => Content::HeartbeatReply,
+        MessageKind::AppendEntries => {
+            Content::Append { count: sent.entries.unwrap_or(0), index, term, commit }
+        }
+        MessageKind::AppendAccepted => Content::AppendAccepted { index },
         MessageKind::AppendRejected => {
-            let hint = sent.hint.map_or(0, |hint| hint.0);
-            format!("I don’t have entry {index}; try {hint}")
+            Content::AppendRejected { index, hint: sent.hint.map_or(0, |hint| hint.0) }
         }
-        MessageKind::PreVote => {
-            format!("would you vote for me? my log ends with entry {index} of term {term}")
-        }
-        MessageKind::RequestVote => {
-            format!("vote for me: my log ends with entry {index} of term {term}")
-        }
-        MessageKind::PreVoteReply if granted => "I would vote for you".to_owned(),
-        MessageKind::PreVoteReply => "I wouldn’t vote for you".to_owned(),
-        MessageKind::RequestVoteReply if granted => "you have my vote".to_owned(),
-        MessageKind::RequestVoteReply => "you don’t have my vote".to_owned(),
-        MessageKind::InstallSnapshot => format!("a snapshot of everything up to entry {index}"),
-        MessageKind::TimeoutNow => "start an election now".to_owned(),
-        MessageKind::Propose => "a client's write, forwarded to the leader".to_owned(),
-        MessageKind::ReadIndex => "which entry must I apply before I answer a read?".to_owned(),
-        MessageKind::ReadIndexReply => format!("answer reads once you have applied {index}"),
+        MessageKind::PreVote => Content::PreVote { index, term },
+        MessageKind::RequestVote => Content::RequestVote { index, term },
+        MessageKind::PreVoteReply => Content::PreVoteReply { granted },
+        MessageKind::RequestVoteReply => Content::RequestVoteReply { granted },
+        MessageKind::InstallSnapshot => Content::Snapshot { index },
+        MessageKind::TimeoutNow => Content::TimeoutNow,
+        MessageKind::Propose => Content::Propose,
+        MessageKind::ReadIndex => Content::ReadIndex,
+        MessageKind::ReadIndexReply => Content::ReadIndexReply { index },
     }
 }
 
-/// `5` or `5–7`.
-fn range(first: u64, last: u64) -> String {
-    if first == last { first.to_string() } else { format!("{first}–{last}") }
-}
-
-/// Effects of an event on its node, each starting with a verb.
-fn effects(step: &Step) -> Vec<String> {
+/// Effects of an event on its node.
+fn effects(step: &Step) -> Vec<Effect> {
     let event = &step.event;
     let mut effects = Vec::new();
-    if event.kind.is_death() {
+    if event.kind.is_death() || event.node.is_none() {
         return effects;
     }
     if let (Some(before), Some(state)) = (step.before, event.state) {
         role_effects(before, state, &mut effects);
     }
-    if let Some(from) = event.truncated_from {
-        effects.push(format!("deletes its entries from {from} on"));
-    }
-    match event.snapshot.map(|snapshot| (snapshot.kind, snapshot.index)) {
-        Some((SnapshotKind::Taken, index)) => {
-            effects.push(format!("puts entries up to {index} into a snapshot"));
-        }
-        Some((SnapshotKind::Installed, index)) => {
-            effects.push(format!("installs a snapshot of everything up to {index}"));
-        }
-        None => {}
-    }
+    effects.extend(event.truncated_from.map(|from| Effect::Truncates { index: from.0 }));
+    effects.extend(event.snapshot.map(|snapshot| match snapshot.kind {
+        SnapshotKind::Taken => Effect::TakesSnapshot { index: snapshot.index.0 },
+        SnapshotKind::Installed => Effect::InstallsSnapshot { index: snapshot.index.0 },
+    }));
     if let (Some(first), Some(last)) = (event.appended.first(), event.appended.last()) {
-        effects.push(format!("appends entry {}", range(first.index.0, last.index.0)));
+        effects.push(Effect::Appends(Entries { first: first.index.0, last: last.index.0 }));
     }
     if let (Some(before), Some(state)) = (step.before, event.state) {
         if state.commit > before.commit {
-            let committed = range(before.commit.0 + 1, state.commit.0);
-            effects.push(format!("now knows that entry {committed} is committed"));
+            let entries = Entries { first: before.commit.0 + 1, last: state.commit.0 };
+            effects.push(Effect::Commits(entries));
         }
         if state.applied > before.applied {
-            effects.push("applies committed entries to its store".to_owned());
+            effects.push(Effect::Applies);
         }
     }
-    sent(&event.sent, &mut effects);
+    for alike in event.sent.chunk_by(|one, next| one.kind == next.kind) {
+        let mut to: Vec<NodeId> = alike.iter().map(|sent| sent.to).collect();
+        to.dedup();
+        effects.extend(alike.first().map(|sent| Effect::Sends { kind: sent.kind, to }));
+    }
     effects
 }
 
-fn role_effects(before: NodeState, state: NodeState, effects: &mut Vec<String>) {
-    let term = state.term;
-    if before.role != state.role || before.term != term {
-        effects.extend(match state.role {
-            Some(RoleKind::Leader) => Some(format!("leads term {term}")),
-            Some(RoleKind::Candidate) => Some(format!("starts an election in term {term}")),
-            Some(RoleKind::PreCandidate) => Some("asks who would vote for it".to_owned()),
-            Some(RoleKind::Follower) => Some(format!("follows in term {term}")),
-            None => None,
-        });
+fn role_effects(before: NodeState, state: NodeState, effects: &mut Vec<Effect>) {
+    let (term, is_new_term) = (state.term.0, before.term != state.term);
+    if before.role != state.role || is_new_term {
+        effects.extend(state.role.map(|role| match role {
+            RoleKind::Leader => Effect::Leads { term },
+            RoleKind::Candidate => Effect::StartsElection { term },
+            RoleKind::PreCandidate => Effect::StartsPreVote,
+            RoleKind::Follower => Effect::Follows { term },
+        }));
     }
-    let voted = state.vote.filter(|_| before.vote != state.vote || before.term != term);
-    if let Some(voted) = voted.filter(|_| state.role == Some(RoleKind::Follower)) {
-        effects.push(format!("votes for {voted}"));
-    }
-}
-
-/// Messages that were sent, grouped by kind.
-fn sent(sent: &[Sent], effects: &mut Vec<String>) {
-    let mut left = sent;
-    while let Some(first) = left.first() {
-        let same = left.iter().take_while(|other| other.kind == first.kind).count();
-        let (these, others) = left.split_at(same);
-        let mut names: Vec<NodeId> = these.iter().map(|sent| sent.to).collect();
-        names.dedup();
-        effects.push(format!("sends {} to {}", first.kind.name(), join(&names)));
-        left = others;
+    let voted = state.vote.filter(|_| before.vote != state.vote || is_new_term);
+    if let Some(candidate) = voted.filter(|_| state.role == Some(RoleKind::Follower)) {
+        effects.push(Effect::Votes { candidate });
     }
 }

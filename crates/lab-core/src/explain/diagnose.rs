@@ -1,13 +1,13 @@
-//! Describes the state of the cluster in one sentence: who leads, or why no node can.
+//! Finds the state of the cluster: which node leads, or why none can.
 
+use sim::member::Member;
 use sim::member::raft_core::{NodeId, RoleKind};
-use sim::member::{Member, Micros};
-use sim::{Cluster, Condition, duration_text};
+use sim::{Cluster, Condition};
 
 use crate::explain::elections;
+use crate::explain::facts::{Leadership, Reason, Status};
 use crate::explain::reach::{largest_group, reaches, running_voters};
 use crate::explain::view::{Diagnosis, Level};
-use crate::explain::words::join;
 
 /// Number of elections without a winner after which elections "keep failing".
 const CANDIDACIES_MANY: u32 = 3;
@@ -16,7 +16,7 @@ const CANDIDACIES_MANY: u32 = 3;
 const LEADERS_MANY: usize = 3;
 
 /// Default timeout of `etcdctl`.
-const CLIENT_PATIENCE_MICROS: u64 = 5_000_000;
+const CLIENT_TIMEOUT_MICROS: u64 = 5_000_000;
 
 /// Recent elections.
 #[derive(Clone, Copy, Debug, Default)]
@@ -27,129 +27,112 @@ pub(crate) struct Lately {
     pub(crate) elected: [Option<u64>; 6],
 }
 
-/// Describes the state of the cluster.
+/// Finds the state of the cluster, and its severity.
 pub(crate) fn diagnose(cluster: &Cluster, lately: Lately) -> Diagnosis {
-    let voters = cluster.configuration().voters.len() as u8;
-    let quorum = voters / 2 + 1;
+    let status = status(cluster, lately);
+    Diagnosis { level: level(&status), status }
+}
+
+fn level(status: &Status) -> Level {
+    match status {
+        Status::Led { leader, spare: 0, .. } if leader.voters > 1 => Level::Warning,
+        Status::Led { .. } => Level::Good,
+        Status::NotStarted | Status::Electing { .. } | Status::Waiting => Level::Neutral,
+        Status::StaleLeader { .. }
+        | Status::Unsteady { .. }
+        | Status::CannotCommit { .. }
+        | Status::Challenged { .. }
+        | Status::ElectionsFail(_)
+        | Status::CannotWin(_) => Level::Warning,
+        Status::Stopped
+        | Status::AllDown
+        | Status::NoneRunning
+        | Status::StoreFull { .. }
+        | Status::WritesTooSlow { .. }
+        | Status::TooFewRunning { .. }
+        | Status::TooFewConnected { .. } => Level::Bad,
+    }
+}
+
+fn status(cluster: &Cluster, lately: Lately) -> Status {
+    let quorum = cluster.configuration().voters.len() / 2 + 1;
     if cluster.violation().is_some() {
         // `StageView::violation` has the details.
-        return say(Level::Bad, "a Raft guarantee was broken, so the run stopped".to_owned());
+        return Status::Stopped;
     }
     if !cluster.nodes().any(|node| node.condition() == Condition::Running) {
         let is_down = cluster.nodes().all(sim::Node::is_crashed);
-        let text = if is_down {
-            "all nodes are down; their data is on disk"
-        } else {
-            "no nodes are running"
-        };
-        return say(Level::Bad, text.to_owned());
+        return if is_down { Status::AllDown } else { Status::NoneRunning };
     }
     if cluster.now().0 == 0 {
-        return say(Level::Neutral, "no leader yet: the simulation hasn’t started".to_owned());
+        return Status::NotStarted;
     }
-    let commits = |leader: &NodeId| reaches(cluster, *leader).len() >= usize::from(quorum);
-    if let Some(leader) = cluster.leader().filter(commits) {
+    let leader = cluster.leader().map(|node| leadership(cluster, node));
+    if let Some(leader) = leader.filter(|leader| leader.reached >= quorum) {
         return unsteady(cluster, leader, lately)
-            .unwrap_or_else(|| led(cluster, leader, voters, quorum));
+            .or_else(|| refuses_writes(cluster, leader))
+            .unwrap_or_else(|| led(cluster, leader, quorum));
     }
     if let Some(believer) = believes_to_lead(cluster).last() {
-        return contested(cluster, *believer, voters, quorum);
+        return contested(cluster, leadership(cluster, *believer), quorum);
     }
-    leaderless(cluster, voters, quorum, lately)
+    leaderless(cluster, quorum, lately)
+}
+
+fn leadership(cluster: &Cluster, node: NodeId) -> Leadership {
+    let config = cluster.configuration();
+    Leadership {
+        node,
+        term: term_of(cluster, node),
+        reached: reaches(cluster, node).len(),
+        voters: config.voters.len(),
+        learners: config.learners.len(),
+    }
 }
 
 /// A node thinks it leads, but too few nodes hear it, or others are in a higher term.
-fn contested(cluster: &Cluster, believer: NodeId, voters: u8, quorum: u8) -> Diagnosis {
-    let reached = reaches(cluster, believer).len();
-    let term = term_of(cluster, believer);
-    let commits = reached >= usize::from(quorum);
-    let mut text = if commits {
-        format!("{believer} leads term {term} and reaches {reached} of {voters} voters")
-    } else {
-        format!(
-            "{believer} leads term {term} but reaches only {reached} of {voters} voters, including \
-             itself: it can’t commit"
-        )
-    };
+fn contested(cluster: &Cluster, leader: Leadership, quorum: usize) -> Status {
     // If another node could win without those that still hear the leader, say why it cannot.
     let rival = elections::standing(cluster)
-        .filter(|rival| reaches(cluster, *rival).len() >= usize::from(quorum));
-    let why = rival.and_then(|rival| elections::obstacle(cluster, rival));
-    if let (Some(rival), Some(why)) = (rival, why) {
-        text.push_str(&format!("; {rival} can’t win: {why}"));
-    } else if commits {
-        text.push_str(", but a higher term has begun");
+        .filter(|rival| reaches(cluster, *rival).len() >= quorum)
+        .and_then(|rival| elections::obstacle(cluster, rival));
+    if leader.reached >= quorum {
+        Status::Challenged { leader, rival }
+    } else {
+        Status::CannotCommit { leader, rival }
     }
-    say(Level::Warning, text)
 }
 
 /// Leaders change too fast to make progress.
-fn unsteady(cluster: &Cluster, leader: NodeId, lately: Lately) -> Option<Diagnosis> {
+fn unsteady(cluster: &Cluster, leader: Leadership, lately: Lately) -> Option<Status> {
     let window = 10 * cluster.settings().election_timeout.0;
     let since = cluster.now().0.saturating_sub(window);
-    let count = lately.elected.iter().flatten().filter(|at| **at >= since).count();
-    let why = (count >= LEADERS_MANY)
-        .then(|| elections::leader_instability(cluster, leader))
+    let elected = lately.elected.iter().flatten().filter(|at| **at >= since).count();
+    let reason = (elected >= LEADERS_MANY)
+        .then(|| elections::leader_instability(cluster, leader.node))
         .flatten()?;
-    let text = format!(
-        "{leader} leads term {}, but the leader keeps changing ({count} elected in {}): {why}",
-        term_of(cluster, leader),
-        duration_text(Micros(window))
-    );
-    Some(say(Level::Warning, text))
+    Some(Status::Unsteady { leader, elected, window, reason })
 }
 
-fn say(level: Level, text: String) -> Diagnosis {
-    Diagnosis { level, text }
-}
-
-/// Reason why writes fail although a leader reaches a quorum.
-fn refuses_writes(cluster: &Cluster, leader: NodeId) -> Option<String> {
-    let alarms = cluster.node(leader).member().map(Member::alarms);
+/// Writes fail although a leader reaches a quorum.
+fn refuses_writes(cluster: &Cluster, leader: Leadership) -> Option<Status> {
+    let alarms = cluster.node(leader.node).member().map(Member::alarms);
     if alarms.is_some_and(|alarms| !alarms.is_empty()) {
-        return Some("the store is full (NOSPACE alarm)".to_owned());
+        return Some(Status::StoreFull { leader });
     }
-    let trip = elections::round_trip(cluster, leader).unwrap_or(0);
-    let takes = trip + cluster.settings().sync_latency.0;
-    (takes >= CLIENT_PATIENCE_MICROS).then(|| {
-        let span = |micros| duration_text(Micros(micros));
-        format!(
-            "a write takes {}, but clients wait only {}",
-            span(takes),
-            span(CLIENT_PATIENCE_MICROS)
-        )
-    })
+    let trip = elections::round_trip(cluster, leader.node).unwrap_or(0);
+    let (takes, timeout) = (trip + cluster.settings().sync_latency.0, CLIENT_TIMEOUT_MICROS);
+    (takes >= timeout).then_some(Status::WritesTooSlow { leader, takes, timeout })
 }
 
 /// The cluster has a leader that can commit.
-fn led(cluster: &Cluster, leader: NodeId, voters: u8, quorum: u8) -> Diagnosis {
-    let term = term_of(cluster, leader);
-    if let Some(why) = refuses_writes(cluster, leader) {
-        return say(Level::Bad, format!("{leader} leads term {term}, but writes fail: {why}"));
+fn led(cluster: &Cluster, leader: Leadership, quorum: usize) -> Status {
+    if let Some(stale) = believes_to_lead(cluster).into_iter().find(|node| *node != leader.node) {
+        return Status::StaleLeader { leader, stale, stale_term: term_of(cluster, stale) };
     }
-    if let Some(stale) = believes_to_lead(cluster).iter().find(|node| **node != leader) {
-        let old = term_of(cluster, *stale);
-        let text = format!("{leader} leads term {term}; {stale} still thinks it leads term {old}");
-        return say(Level::Warning, text);
-    }
-    let reached = reaches(cluster, leader).len();
-    let spare = spare(cluster, usize::from(quorum));
-    let has_more = running_voters(cluster).len() > usize::from(quorum);
-    let margin = match spare {
-        0 if has_more => "the cluster can lose none while links are cut".to_owned(),
-        0 => "the cluster can lose none".to_owned(),
-        1 => "the cluster can lose one more".to_owned(),
-        spare => format!("the cluster can lose {spare} more"),
-    };
-    // "Voter" is only needed where some members do not vote.
-    let every_member_votes = cluster.configuration().learners.is_empty();
-    let noun = if every_member_votes { "node" } else { "voter" };
-    let text = if reached == usize::from(voters) {
-        format!("{leader} leads term {term} and reaches every {noun}: {margin}")
-    } else {
-        format!("{leader} leads term {term} and reaches {reached} of {voters} {noun}s: {margin}")
-    };
-    say(if spare == 0 && voters > 1 { Level::Warning } else { Level::Good }, text)
+    let spare = spare(cluster, quorum);
+    let has_cut_links = spare == 0 && running_voters(cluster).len() > quorum;
+    Status::Led { leader, spare, has_cut_links }
 }
 
 /// Number of running voters that can be lost, whichever they are, so that one of the others still
@@ -172,47 +155,34 @@ fn spare(cluster: &Cluster, quorum: usize) -> usize {
 }
 
 /// The cluster has no leader.
-fn leaderless(cluster: &Cluster, voters: u8, quorum: u8, lately: Lately) -> Diagnosis {
+fn leaderless(cluster: &Cluster, quorum: usize, lately: Lately) -> Status {
+    let running = running_voters(cluster).len();
+    if running < quorum {
+        let learners = cluster.configuration().learners.len();
+        return Status::TooFewRunning { running, quorum, learners };
+    }
     let group = largest_group(cluster);
-    if group.len() < usize::from(quorum) {
-        let names = join(&group);
-        let reach = if group.len() == 1 { "reaches" } else { "reach" };
-        let text = format!(
-            "no leader: {names} {reach} {} of {voters} voters, {quorum} needed",
-            group.len()
-        );
-        return say(Level::Bad, text);
+    if group.len() < quorum {
+        return Status::TooFewConnected { group, quorum };
     }
     let standing = elections::standing(cluster);
     let obstacle = standing.and_then(|node| elections::obstacle(cluster, node));
     let is_common = lately.candidacies < 2 * CANDIDACIES_MANY;
     let failure = || {
-        let unknown = || "no candidate got enough answers in time".to_owned();
         obstacle
             .clone()
             .or_else(|| elections::transient_failure(cluster))
-            .or_else(|| (!is_common).then(unknown))
+            .or_else(|| (!is_common).then_some(Reason::TooFewAnswers))
     };
     if lately.candidacies >= CANDIDACIES_MANY
-        && let Some(why) = failure()
+        && let Some(reason) = failure()
     {
-        let text = format!("elections keep failing: {why}");
-        return say(Level::Warning, text);
+        return Status::ElectionsFail(reason);
     }
-    let term = standing.map_or(0, |node| term_of(cluster, node));
     match (standing, obstacle) {
-        (Some(node), Some(why)) => {
-            say(Level::Warning, format!("no leader: {node} asks for votes, but {why}"))
-        }
-        (Some(node), None) => {
-            let text = format!("no leader yet: {node} asks for votes (it is in term {term})");
-            say(Level::Neutral, text)
-        }
-        (None, _) => {
-            let text = "no leader yet: the node whose election timer runs out first starts an \
-                election";
-            say(Level::Neutral, text.to_owned())
-        }
+        (_, Some(reason)) => Status::CannotWin(reason),
+        (Some(node), None) => Status::Electing { node, term: term_of(cluster, node) },
+        (None, None) => Status::Waiting,
     }
 }
 
@@ -244,7 +214,7 @@ mod tests {
         let session = Session::new(Opening { nodes, seed: 1, setup, ..Opening::default() })
             .expect("a good script");
         let diagnosis = session.stage().diagnosis;
-        assert_eq!((diagnosis.level, diagnosis.text.as_str()), (level, text), "{script}");
+        assert_eq!((diagnosis.level, diagnosis.to_string().as_str()), (level, text), "{script}");
     }
 
     const LED_BY_N1: &str = "until leader\ntransfer n1\nuntil leader is n1\nadvance 1s\n";
@@ -256,65 +226,80 @@ mod tests {
             5,
             &led(""),
             Level::Good,
-            "n1 leads term 2 and reaches every node: the cluster can lose 2 more",
+            "n1 leads term 2 and reaches every node. The cluster can survive two failures.",
         );
         check(
             5,
             &led("crash n5\ncrash n4"),
             Level::Warning,
-            "n1 leads term 2 and reaches 3 of 5 nodes: the cluster can lose none",
+            "n1 leads term 2 and reaches 3 of 5 nodes. One more failure will stop writes.",
         );
         check(
             5,
             &led("partition n1 n2 | n3 n4 n5"),
             Level::Warning,
-            "n1 leads term 2 but reaches only 2 of 5 voters, including itself: it can’t commit",
+            "n1 leads term 2 but reaches only 2 of 5 voters, including itself. It can’t commit writes.",
         );
         check(
             5,
             &led("crash n3\ncrash n4\ncrash n5\nadvance 4s"),
             Level::Bad,
-            "no leader: n1 and n2 reach 2 of 5 voters, 3 needed",
+            "There is no leader. Writes need three nodes, and only two are running.",
         );
         check(
             3,
             &led("crash n1\ncrash n2\ncrash n3"),
             Level::Bad,
-            "all nodes are down; their data is on disk",
+            "All nodes are down. Their data is still on disk.",
         );
-        check(3, "pause n1\npause n2\ncrash n3", Level::Bad, "no nodes are running");
+        check(3, "pause n1\npause n2\ncrash n3", Level::Bad, "No nodes are running.");
         check(
             1,
             "until leader",
             Level::Good,
-            "n1 leads term 1 and reaches every node: the cluster can lose none",
+            "n1 leads term 1 and is the only node. A single failure will stop writes.",
         );
-        check(3, "", Level::Neutral, "no leader yet: the simulation hasn’t started");
+        check(3, "", Level::Neutral, "There is no leader yet. The simulation hasn’t started.");
         check(
             3,
             "advance 10ms",
             Level::Neutral,
-            "no leader yet: the node whose election timer runs out first starts an election",
+            "There is no leader yet. The first node whose timer runs out will start an election.",
         );
+    }
+
+    #[test]
+    fn tells_cut_links_from_nodes_that_are_down() {
+        let led = |more: &str| format!("{LED_BY_N1}{more}");
+        let text = "There is no leader. Writes need three nodes, and only n1 and n2 are connected.";
+        check(5, &led("partition n1 n2 | n3 n4 | n5\nadvance 4s"), Level::Bad, text);
+        let text = "There is no leader. Writes need two nodes, and no two are connected.";
+        check(3, &led("partition n1 | n2 | n3\nadvance 4s"), Level::Bad, text);
+        let text = "n1 leads term 2 and reaches 2 of 3 nodes. While links are cut, one failure can \
+                    stop writes.";
+        check(3, &led("isolate n3"), Level::Warning, text);
+        let text =
+            "n1 leads term 2 and reaches 4 of 5 nodes. The cluster can survive one more failure.";
+        check(5, &led("crash n5"), Level::Good, text);
     }
 
     #[test]
     fn says_why_writes_fail_although_a_node_leads() {
         let large = format!("etcdctl put a {}\n", "x".repeat(9_000)).repeat(6);
         let full = format!("set quota-backend-bytes 30000\n{LED_BY_N1}{large}");
-        let text = "n1 leads term 2, but writes fail: the store is full (NOSPACE alarm)";
+        let text = "n1 leads term 2, but writes fail because the store is full (NOSPACE alarm).";
         check(5, &full, Level::Bad, text);
         check(
             3,
             &format!("{LED_BY_N1}set sync-latency 6s"),
             Level::Bad,
-            "n1 leads term 2, but writes fail: a write takes 6.02s, but clients wait only 5s",
+            "n1 leads term 2, but writes time out. A write takes 6.02 s, and clients wait only 5 s.",
         );
         check(
             3,
             &format!("set check-quorum off\n{LED_BY_N1}loss n1 n2 100%\nloss n1 n3 100%"),
             Level::Warning,
-            "n1 leads term 2 but reaches only 1 of 3 voters, including itself: it can’t commit",
+            "n1 leads term 2 but reaches only 1 of 3 voters, including itself. It can’t commit writes.",
         );
     }
 
@@ -327,8 +312,8 @@ mod tests {
         assert_eq!(stage.nodes[2].condition, Condition::Removed);
         assert_eq!((stage.quorum.voters, stage.quorum.running), (2, 2));
         assert_eq!(
-            stage.diagnosis.text,
-            "n1 leads term 2 and reaches every node: the cluster can lose none"
+            stage.diagnosis.to_string(),
+            "n1 leads term 2 and reaches every node. A single failure will stop writes."
         );
         assert!(!stage.is_down());
         let script = "crash n1\ncrash n2\ncrash n3".to_owned();
@@ -347,19 +332,19 @@ mod tests {
             3,
             &led(&format!("{add}\nadvance 1s")),
             Level::Warning,
-            "n1 leads term 2 and reaches 3 of 4 nodes: the cluster can lose none",
+            "n1 leads term 2 and reaches 3 of 4 nodes. One more failure will stop writes.",
         );
         check(
             3,
             &led(&format!("{add} --learner\nstart n4\nadvance 1s")),
             Level::Good,
-            "n1 leads term 2 and reaches every voter: the cluster can lose one more",
+            "n1 leads term 2 and reaches every voter. The cluster can survive one failure.",
         );
         check(
             3,
             &led("etcdctl member remove $n3\nadvance 1s"),
             Level::Warning,
-            "n1 leads term 2 and reaches every node: the cluster can lose none",
+            "n1 leads term 2 and reaches every node. A single failure will stop writes.",
         );
     }
 
@@ -372,34 +357,34 @@ mod tests {
                 "isolate n3\netcdctl put a 1\nadvance 1s\ncrash n1\nheal\nuntil role n3 = pre-candidate",
             ),
             Level::Warning,
-            "no leader: n3 asks for votes, but n2 has a newer log and refuses to vote for it",
+            "There is no leader. n3 can’t win, because n2 has a newer log and won’t vote for it.",
         );
         check(
             3,
             "set latency 600ms\nadvance 30s",
             Level::Warning,
-            "no leader: n1 asks for votes, but a vote takes 1.2s there and back, and without a \
-             leader, another node starts an election after 1s to 2s",
+            "There is no leader. n1 waits 1.2 s for its votes, but a new election starts \
+             after 1 s to 2 s.",
         );
         check(
             4,
             "disable random-timeouts\nset pre-vote off\nset latency 400ms\nadvance 9s",
             Level::Warning,
-            "elections keep failing: the vote in term 5 is split: n1 has 1, n2 has 1, n3 has 1, n4 \
-             has 1, 3 are needed",
+            "Elections keep failing. The vote in term 5 is split: n1 has 1, n2 has 1, n3 has 1 \
+             and n4 has 1. A winner needs 3.",
         );
         check(
             5,
             "set loss 60%\nset pre-vote off\nset latency 300ms\nadvance 30s",
             Level::Warning,
-            "elections keep failing: 60% of the messages get lost",
+            "Elections keep failing. The network loses 60 % of the messages.",
         );
         check(
             5,
             &format!("set pre-vote off\n{}", led("cut n1 -> n5\nadvance 8s")),
             Level::Warning,
-            "n1 leads term 2 and reaches 4 of 5 voters; n5 can’t win: n2, n3 and n4 still hear \
-             from n1 and refuse to vote for it",
+            "n1 leads term 2 and reaches 4 of 5 nodes. n2, n3 and n4 still hear from n1, so they \
+             won’t vote for n5.",
         );
     }
 
@@ -410,22 +395,22 @@ mod tests {
             3,
             "set latency 600ms\nset pre-vote off\nadvance 30s",
             Level::Warning,
-            "n2 leads term 16, but the leader keeps changing (3 elected in 10s): a round trip \
-             takes 1.2s, at least as long as the election timeout (1s)",
+            "n2 leads term 16, but the leader keeps changing (3 elected in 10 s). A round trip \
+             takes 1.2 s, and the election timeout is only 1 s.",
         );
         let unheard = "cut n1 -> n3\ncut n2 -> n3\nadvance 12s";
         check(
             3,
             &format!("set check-quorum off\nset pre-vote off\n{LED_BY_N1}{unheard}"),
             Level::Warning,
-            "n2 leads term 10, but the leader keeps changing (3 elected in 10s): n3 can’t hear the \
-             leader and keeps starting elections",
+            "n2 leads term 10, but the leader keeps changing (3 elected in 10 s). n3 can’t hear \
+             the leader and keeps starting elections.",
         );
         check(
             3,
             &format!("{LED_BY_N1}transfer n2\nuntil leader is n2\ntransfer n1\nuntil leader is n1"),
             Level::Good,
-            "n1 leads term 4 and reaches every node: the cluster can lose one more",
+            "n1 leads term 4 and reaches every node. The cluster can survive one failure.",
         );
     }
 
@@ -436,8 +421,8 @@ mod tests {
         let setup = script.to_owned();
         let session = Session::new(Opening { nodes: 5, seed: 1, setup, ..Opening::default() })
             .expect("a good script");
-        let text = session.stage().diagnosis.text;
-        assert!(text.ends_with("n1 still thinks it leads term 2"), "{text}");
+        let text = session.stage().diagnosis.to_string();
+        assert!(text.ends_with("n1 still thinks it leads term 2."), "{text}");
         assert_eq!(session.stage().groups, [vec![1, 2], vec![3, 4, 5]]);
     }
 }

@@ -1,11 +1,10 @@
 //! Finds out why no candidate wins, or why leaders do not last.
 
-use sim::member::Micros;
 use sim::member::raft_core::{NodeId, Raft, RoleKind};
-use sim::{Cluster, Condition, Ppm, duration_text, percentage_text};
+use sim::{Cluster, Condition};
 
+use crate::explain::facts::Reason;
 use crate::explain::reach::{reaches, running_voters};
-use crate::explain::words::join;
 
 /// Above this loss rate, elections are reported as failing because of message loss.
 const LOSS_MUCH_PPM: u32 = 200_000;
@@ -26,31 +25,30 @@ pub(crate) fn standing(cluster: &Cluster) -> Option<NodeId> {
 
 /// Permanent reason why `candidate` cannot win: its log, voters that still hear a leader, or slow
 /// links.
-pub(crate) fn obstacle(cluster: &Cluster, candidate: NodeId) -> Option<String> {
+pub(crate) fn obstacle(cluster: &Cluster, candidate: NodeId) -> Option<Reason> {
     behind(cluster, candidate)
         .or_else(|| still_led(cluster, candidate))
         .or_else(|| too_slow(cluster, candidate))
 }
 
 /// Temporary reason why no candidate has won: split votes, or message loss.
-pub(crate) fn transient_failure(cluster: &Cluster) -> Option<String> {
+pub(crate) fn transient_failure(cluster: &Cluster) -> Option<Reason> {
     lossy(cluster).or_else(|| split(cluster))
 }
 
 /// Reason why leaders do not last.
-pub(crate) fn leader_instability(cluster: &Cluster, leader: NodeId) -> Option<String> {
+pub(crate) fn leader_instability(cluster: &Cluster, leader: NodeId) -> Option<Reason> {
     too_slow_to_lead(cluster, leader)
         .or_else(|| unheard(cluster, leader))
         .or_else(|| lossy(cluster))
 }
 
 /// Voters that it reaches have newer logs and refuse it, so too few are left (Raft §5.4.1).
-fn behind(cluster: &Cluster, candidate: NodeId) -> Option<String> {
+fn behind(cluster: &Cluster, candidate: NodeId) -> Option<Reason> {
     let log = |id: NodeId| raft(cluster, id).map(|raft| (raft.last_term(), raft.last_index()));
     let newer = |id: NodeId| log(id) > log(candidate);
     let refusing = refusing(cluster, candidate, &newer)?;
-    let (has, refuse) = has_and_refuse(&refusing);
-    Some(format!("{} {has} a newer log and {refuse} to vote for it", join(&refusing)))
+    Some(Reason::LogBehind { candidate, refusing })
 }
 
 /// Voters that it reaches and that refuse it, if too few are left to win.
@@ -67,7 +65,7 @@ fn refusing(
 }
 
 /// Voters that it reaches still hear a leader, and refuse it (thesis §4.2.3).
-fn still_led(cluster: &Cluster, candidate: NodeId) -> Option<String> {
+fn still_led(cluster: &Cluster, candidate: NodeId) -> Option<Reason> {
     let settings = cluster.settings();
     if !settings.check_quorum && !settings.pre_vote {
         return None;
@@ -84,43 +82,31 @@ fn still_led(cluster: &Cluster, candidate: NodeId) -> Option<String> {
     };
     let refusing = refusing(cluster, candidate, &|id| hears(id).is_some())?;
     let leader = hears(*refusing.first()?)?;
-    let (hear, refuse) =
-        if refusing.len() == 1 { ("still hears", "refuses") } else { ("still hear", "refuse") };
-    Some(format!("{} {hear} from {leader} and {refuse} to vote for it", join(&refusing)))
+    Some(Reason::StillLed { candidate, refusing, leader })
 }
 
 /// Answers take longer than an election timeout.
-fn too_slow(cluster: &Cluster, candidate: NodeId) -> Option<String> {
-    let (trip, patience) = long_trip(cluster, candidate)?;
-    Some(format!(
-        "a vote takes {} there and back, and without a leader, another node starts an election \
-         after {} to {}",
-        span(trip),
-        span(patience),
-        span(2 * patience)
-    ))
+fn too_slow(cluster: &Cluster, candidate: NodeId) -> Option<Reason> {
+    let (trip, timeout) = long_trip(cluster, candidate)?;
+    Some(Reason::VotesTooSlow { candidate, trip, timeout })
 }
 
 /// Round trip to a quorum and election timeout, in microseconds, if the round trip is not shorter.
 fn long_trip(cluster: &Cluster, node: NodeId) -> Option<(u64, u64)> {
     let trip = round_trip(cluster, node)?;
-    let patience = cluster.settings().election_timeout.0;
-    (trip >= patience).then_some((trip, patience))
+    let timeout = cluster.settings().election_timeout.0;
+    (trip >= timeout).then_some((trip, timeout))
 }
 
 /// Followers answer too late for CheckQuorum.
-fn too_slow_to_lead(cluster: &Cluster, leader: NodeId) -> Option<String> {
-    let (trip, patience) = long_trip(cluster, leader)?;
-    Some(format!(
-        "a round trip takes {}, at least as long as the election timeout ({})",
-        span(trip),
-        span(patience)
-    ))
+fn too_slow_to_lead(cluster: &Cluster, leader: NodeId) -> Option<Reason> {
+    let (trip, timeout) = long_trip(cluster, leader)?;
+    Some(Reason::HeartbeatsTooSlow { trip, timeout })
 }
 
 /// A node does not hear the leader, but others hear the node, so it keeps starting elections. With
 /// PreVote it would ask first and be refused (thesis §9.6).
-fn unheard(cluster: &Cluster, leader: NodeId) -> Option<String> {
+fn unheard(cluster: &Cluster, leader: NodeId) -> Option<Reason> {
     if cluster.settings().pre_vote {
         return None;
     }
@@ -131,18 +117,16 @@ fn unheard(cluster: &Cluster, leader: NodeId) -> Option<String> {
             && !cluster.link(leader, *id).is_open()
             && reached.iter().any(|other| other != id && cluster.link(*id, *other).is_open())
     });
-    let keeps = if rebels.len() == 1 { "keeps" } else { "keep" };
-    (!rebels.is_empty())
-        .then(|| format!("{} can’t hear the leader and {keeps} starting elections", join(&rebels)))
+    (!rebels.is_empty()).then_some(Reason::LeaderUnheard(rebels))
 }
 
 /// The votes of the highest term are split, and no candidate has enough.
-fn split(cluster: &Cluster) -> Option<String> {
+fn split(cluster: &Cluster) -> Option<Reason> {
     let voters = running_voters(cluster);
     let rafts: Vec<&Raft> = voters.iter().filter_map(|id| raft(cluster, *id)).collect();
     let term = rafts.iter().map(|raft| raft.term()).max()?;
     let needed = needed(cluster);
-    let (mut shares, mut parted) = (String::new(), 0);
+    let mut shares = Vec::new();
     for candidate in voters {
         let gave = |raft: &&&Raft| raft.term() == term && raft.vote() == Some(candidate);
         let votes = rafts.iter().filter(gave).count();
@@ -150,15 +134,14 @@ fn split(cluster: &Cluster) -> Option<String> {
             return None;
         }
         if votes > 0 {
-            shares.push_str(&format!("{candidate} has {votes}, "));
-            parted += 1;
+            shares.push((candidate, votes));
         }
     }
-    (parted > 1).then(|| format!("the vote in term {term} is split: {shares}{needed} are needed"))
+    (shares.len() > 1).then_some(Reason::SplitVote { term: term.0, votes: shares, needed })
 }
 
 /// Running nodes lose very many messages.
-fn lossy(cluster: &Cluster) -> Option<String> {
+fn lossy(cluster: &Cluster) -> Option<Reason> {
     let running = running_voters(cluster);
     let runs = |id: NodeId| running.contains(&id);
     let (mut sum, mut count) = (0, 0);
@@ -169,9 +152,7 @@ fn lossy(cluster: &Cluster) -> Option<String> {
         }
     }
     let mean = sum.checked_div(count)?;
-    (mean >= LOSS_MUCH_PPM).then(|| {
-        format!("{} of the messages get lost", percentage_text(Ppm(mean / 10_000 * 10_000)))
-    })
+    (mean >= LOSS_MUCH_PPM).then_some(Reason::MessageLoss(mean / 10_000 * 10_000))
 }
 
 /// Minimum time in which a quorum, including `node`, has answered. `None` if no quorum can answer,
@@ -192,12 +173,4 @@ fn needed(cluster: &Cluster) -> usize {
 
 fn raft(cluster: &Cluster, id: NodeId) -> Option<&Raft> {
     Some(cluster.node(id).member()?.raft())
-}
-
-fn has_and_refuse(nodes: &[NodeId]) -> (&'static str, &'static str) {
-    if nodes.len() == 1 { ("has", "refuses") } else { ("have", "refuse") }
-}
-
-fn span(micros: u64) -> String {
-    duration_text(Micros(micros))
 }

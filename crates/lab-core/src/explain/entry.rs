@@ -4,12 +4,13 @@
 //! returns the pieces in the order in which they were written, to draw a terminal.
 
 use std::borrow::Cow;
+use std::fmt;
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use crate::explain::facts::Fact;
 
 /// A command in the terminal, with its output.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TerminalEntry {
     /// Unique within a session.
     pub id: u64,
@@ -28,16 +29,33 @@ pub struct TerminalEntry {
     /// Output of background jobs during this line, with `[1] ` before each line.
     pub jobs: String,
     /// Where in `jobs` the output of a client begins. Each client numbers its jobs from 1.
-    #[serde(default)]
     pub job_clients: Vec<(usize, String)>,
     /// Remarks of the lab, shown muted.
-    pub remarks: Vec<String>,
+    pub remarks: Vec<Remark>,
     /// Everything written while this was the newest line, in order.
     pub order: Vec<Written>,
 }
 
+/// A remark of the lab below a line.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Remark {
+    /// A remark about the command. It is in English, like the command's output.
+    Command(String),
+    /// An event that the feed also reports.
+    Event(Fact),
+}
+
+impl fmt::Display for Remark {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Remark::Command(text) => f.write_str(text),
+            Remark::Event(fact) => fact.fmt(f),
+        }
+    }
+}
+
 /// Kind of a piece of terminal output.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PieceKind {
     /// Standard output.
     Output,
@@ -52,7 +70,7 @@ pub enum PieceKind {
 }
 
 /// Position of a piece: in an entry's text of that kind, or among its remarks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Written {
     entry: u64,
     kind: PieceKind,
@@ -63,7 +81,7 @@ pub struct Written {
 /// A piece of the output below a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece<'a> {
-    /// What it is.
+    /// Kind of output.
     pub kind: PieceKind,
     /// Its text. An exit status is written `[exit 1]`.
     pub text: Cow<'a, str>,
@@ -116,7 +134,8 @@ impl TerminalEntry {
             PieceKind::Error => &self.stderr,
             PieceKind::Job => &self.jobs,
             PieceKind::Remark => {
-                return self.remarks.get(written.from).map_or("", String::as_str).into();
+                let remark = self.remarks.get(written.from);
+                return remark.map(Remark::to_string).unwrap_or_default().into();
             }
             PieceKind::Exit => {
                 return ["[exit ", &self.exit.unwrap_or(0).to_string(), "]"].concat().into();
@@ -138,15 +157,18 @@ impl TerminalEntry {
             PieceKind::Output => &mut self.stdout,
             PieceKind::Error | PieceKind::Exit => &mut self.stderr,
             PieceKind::Job => &mut self.jobs,
-            PieceKind::Remark => {
-                let from = self.remarks.len();
-                self.remarks.push(text.to_owned());
-                return Written { entry: self.id, kind, from, to: from };
-            }
+            PieceKind::Remark => return self.remark(Remark::Command(text.to_owned())),
         };
         let from = field.len();
         field.push_str(text);
         Written { entry: self.id, kind, from, to: field.len() }
+    }
+
+    /// Appends a remark, and returns its position.
+    pub(crate) fn remark(&mut self, remark: Remark) -> Written {
+        let from = self.remarks.len();
+        self.remarks.push(remark);
+        Written { entry: self.id, kind: PieceKind::Remark, from, to: from }
     }
 
     /// Shows a piece below this line, which is the newest.

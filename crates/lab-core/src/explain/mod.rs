@@ -1,9 +1,9 @@
 //! Explains a cluster: from its state and its events to the plain structs that are drawn, and the
-//! sentences that are read.
+//! facts that are reported.
 //!
-//! Start reading at [`view`], which has most of these structs. `stage` fills them, `narrate`
-//! describes events as they happen, `causes` finds out why, and `diagnose` describes the state of
-//! the cluster.
+//! Start reading at [`view`], which has most of these structs, and at [`facts`]. `stage` fills the
+//! structs, `narrate` reports events as they happen, `causes` finds out why, and `diagnose` finds
+//! the state of the cluster. `wording` turns facts into sentences, where they are shown.
 //!
 //! It reads clusters and never changes them. It does not know sessions; only its tests use them, to
 //! create clusters.
@@ -15,15 +15,18 @@ pub mod dials;
 pub mod documents;
 mod elections;
 mod entry;
+pub mod facts;
 pub mod inspect;
 pub mod journal;
 pub(crate) mod logs;
 pub(crate) mod narrate;
 pub mod pace;
 mod reach;
+pub(crate) mod remarks;
 pub(crate) mod requests;
 pub mod roster;
 pub mod rules;
 pub(crate) mod stage;
 pub mod view;
+mod wording;
 mod words;

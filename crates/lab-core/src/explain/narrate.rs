@@ -1,14 +1,14 @@
-//! Describes events in plain words: the feed, the marks on the timeline, remarks in the terminal.
+//! Finds the facts in events: for the feed, the marks on the timeline, remarks in the terminal.
 //!
 //! It uses the trace and the cluster after each event, and remembers only the previous state of
 //! each node.
 
 use sim::member::raft_core::{MessageKind, NodeId, RoleKind, Term};
-use sim::{Certificates, Cluster, ConfigMark, Event, EventKind, NodeState, Outcome};
+use sim::{Cluster, ConfigMark, Event, EventKind, NodeState, Outcome};
 
 use crate::explain::diagnose::Lately;
-use crate::explain::view::{FeedItem, Level, LostView, Mark};
-use crate::explain::words::join;
+use crate::explain::facts::{Entries, Fact, Members};
+use crate::explain::view::{FeedItem, LostView};
 
 /// How long a message that was lost at once is remembered: as long as it is drawn.
 const LOST_MICROS: u64 = 150_000;
@@ -21,7 +21,7 @@ pub(crate) struct Narrator {
     /// Recent elections.
     lately: Lately,
     /// The last reported list of members.
-    members: Option<String>,
+    members: Option<Members>,
     /// Recent messages that were lost as they were sent.
     lost: Vec<LostView>,
 }
@@ -49,8 +49,7 @@ impl Narrator {
             EventKind::Stop => {
                 self.forget(event.node);
                 if let Some(node) = event.node {
-                    let text = format!("{node} was removed from the cluster: its process ends");
-                    told.push(item(event, Level::Warning, Mark::Fault, text));
+                    told.push(item(event, Fact::Removed { node }));
                 }
             }
             EventKind::Start
@@ -77,7 +76,7 @@ impl Narrator {
             }
         }
         if let Some(violation) = cluster.violation().filter(|broken| broken.seq == event.seq) {
-            told.push(item(event, Level::Bad, Mark::Violation, violation.to_string()));
+            told.push(item(event, Fact::Violated(Box::new(violation.into()))));
         }
         told
     }
@@ -115,26 +114,19 @@ impl Narrator {
         let Some(slot) = self.before_of(node) else { return };
         let Some(before) = slot.replace(state) else { return };
         if before.role != state.role || before.term != state.term {
-            self.role_changed(cluster, event, node, before, state, told);
+            let fact = self.role_changed(cluster, event, node, before, state);
+            told.extend(fact.map(|fact| item(event, fact)));
         }
         if let Some(from) = event.truncated_from {
-            let (lost, were) = if from.0 == before.last_index.0 {
-                (format!("entry {from}"), "it was")
-            } else {
-                (format!("entries {from}–{}", before.last_index), "they were")
-            };
-            let text = format!(
-                "{node} drops {lost} from its log: {were} never committed, and the leader’s log \
-                 differs"
-            );
-            told.push(item(event, Level::Warning, Mark::Fault, text));
+            let entries = Entries { first: from.0, last: before.last_index.0 };
+            told.push(item(event, Fact::DroppedEntries { node, entries }));
         }
         let leads = state.role == Some(RoleKind::Leader);
         if let Some(config) = event.config.as_deref().filter(|_| leads) {
             self.members_changed(cluster, event, config, told);
         }
         if leads && state.commit > before.commit {
-            told.push(item(event, Level::Neutral, Mark::Commit, committed(cluster, before, state)));
+            told.push(item(event, committed(cluster, before, state)));
         }
         votes(event, node, told);
     }
@@ -147,15 +139,13 @@ impl Narrator {
         config: &ConfigMark,
         told: &mut Vec<FeedItem>,
     ) {
-        let first = || {
-            let voters = cluster.settings().node_ids().collect();
-            members(&ConfigMark { voters, ..ConfigMark::default() })
-        };
+        let first =
+            || Members { voters: cluster.settings().node_ids().collect(), learners: Vec::new() };
         let before = self.members.get_or_insert_with(first);
-        let text = members(config);
-        if *before != text {
-            before.clone_from(&text);
-            told.push(item(event, Level::Neutral, Mark::Members, text));
+        let members = Members { voters: config.voters.clone(), learners: config.learners.clone() };
+        if *before != members {
+            before.clone_from(&members);
+            told.push(item(event, Fact::MembersChanged(Box::new(members))));
         }
     }
 
@@ -166,65 +156,40 @@ impl Narrator {
         node: NodeId,
         before: NodeState,
         state: NodeState,
-        told: &mut Vec<FeedItem>,
-    ) {
-        let term = state.term;
-        let (level, mark, text) = match (before.role, state.role) {
-            (_, Some(RoleKind::Leader)) => {
+    ) -> Option<Fact> {
+        let term = state.term.0;
+        match (before.role, state.role?) {
+            (_, RoleKind::Leader) => {
                 self.lately.candidacies = 0;
                 self.lately.elected.rotate_right(1);
                 if let Some(newest) = self.lately.elected.first_mut() {
                     *newest = Some(event.at.0);
                 }
-                let votes = votes_for(cluster, node, term);
-                let of = cluster.configuration().voters.len();
-                (
-                    Level::Good,
-                    Mark::Leader,
-                    format!("{node} leads term {term}, with {votes} of {of} votes"),
-                )
+                let votes = votes_for(cluster, node, state.term);
+                let voters = cluster.configuration().voters.len();
+                Some(Fact::BecameLeader { node, term, votes, voters })
             }
-            (_, Some(RoleKind::Candidate)) => {
+            (_, RoleKind::Candidate) => {
                 self.lately.candidacies += 1;
-                (
-                    Level::Neutral,
-                    Mark::Election,
-                    format!("{node} starts an election in term {term} and votes for itself"),
-                )
+                Some(Fact::StartedElection { node, term })
             }
-            (Some(RoleKind::PreCandidate), Some(RoleKind::PreCandidate)) => return,
-            (_, Some(RoleKind::PreCandidate)) => {
-                let text = format!(
-                    "{node} hasn’t heard from a leader for too long: it asks which nodes would \
-                     vote for it (PreVote)"
-                );
-                (Level::Neutral, Mark::Election, text)
+            (Some(RoleKind::PreCandidate), RoleKind::PreCandidate) => None,
+            (_, RoleKind::PreCandidate) => Some(Fact::StartedPreVote { node }),
+            (Some(RoleKind::Leader), RoleKind::Follower) => {
+                let newer = (state.term > before.term).then_some(term);
+                Some(Fact::SteppedDown { node, term: before.term.0, newer })
             }
-            (Some(RoleKind::Leader), Some(RoleKind::Follower)) => {
-                let why = if state.term > before.term {
-                    format!("it hears of term {term}")
-                } else {
-                    "it no longer hears from a quorum (CheckQuorum)".to_owned()
-                };
-                (
-                    Level::Warning,
-                    Mark::StepDown,
-                    format!("{node} steps down as leader of term {}: {why}", before.term),
-                )
+            (Some(RoleKind::Candidate | RoleKind::PreCandidate), RoleKind::Follower) => {
+                Some(Fact::GaveUpElection { node, term })
             }
-            (Some(RoleKind::Candidate | RoleKind::PreCandidate), Some(RoleKind::Follower)) => (
-                Level::Neutral,
-                Mark::StepDown,
-                format!("{node} gives up its election and follows in term {term}"),
-            ),
-            (_, Some(RoleKind::Follower)) | (_, None) => return,
-        };
-        told.push(item(event, level, mark, text));
+            (_, RoleKind::Follower) => None,
+        }
     }
 }
 
 /// Creates a feed item for an event.
-fn item(event: &Event, level: Level, mark: Mark, text: String) -> FeedItem {
+fn item(event: &Event, fact: Fact) -> FeedItem {
+    let (level, mark) = fact.level_and_mark();
     FeedItem {
         seq: event.seq.0,
         at_micros: event.at.0,
@@ -232,19 +197,24 @@ fn item(event: &Event, level: Level, mark: Mark, text: String) -> FeedItem {
         mark,
         node: event.node.map(|node| node.0),
         term: event.state.map_or(0, |state| state.term.0),
-        text,
+        fact,
         cause: event.cause.map(|cause| cause.0),
     }
 }
 
 /// Reports what a line did.
 pub(crate) fn done(event: &Event, line: &str) -> FeedItem {
-    item(event, Level::Warning, Mark::Fault, line.to_owned())
+    let line = line.into();
+    if event.kind.is_death() {
+        item(event, Fact::LineEndedProcess { line })
+    } else {
+        item(event, Fact::LineRan { line })
+    }
 }
 
 /// Reports a client's request.
 pub(crate) fn asked(event: &Event, client: &str, request: &str) -> FeedItem {
-    item(event, Level::Neutral, Mark::Client, format!("client {client} asks: {request}"))
+    item(event, Fact::Asked { client: client.into(), request: request.into() })
 }
 
 /// Number of running nodes that voted for `node` in `term`.
@@ -256,106 +226,39 @@ fn votes_for(cluster: &Cluster, node: NodeId, term: Term) -> usize {
         .count()
 }
 
-fn committed(cluster: &Cluster, before: NodeState, state: NodeState) -> String {
-    let first = before.commit.0 + 1;
-    let last = state.commit.0;
-    let what = if first == last {
-        format!("entry {last} is")
-    } else {
-        format!("entries {first}–{last} are")
-    };
+fn committed(cluster: &Cluster, before: NodeState, state: NodeState) -> Fact {
     let holds = |node: &&sim::Node| node.disk().durable_index() >= state.commit;
-    let copies = cluster.members().filter(holds).count();
-    format!("{what} committed: on {copies} of {} disks", cluster.members().count())
-}
-
-/// Lists the current members.
-fn members(config: &ConfigMark) -> String {
-    let names =
-        |nodes: &[NodeId]| nodes.iter().map(NodeId::to_string).collect::<Vec<_>>().join(", ");
-    let voters = config.voters.len();
-    let mut text = format!(
-        "members are now: {} ({} of {voters} are a quorum)",
-        names(&config.voters),
-        voters / 2 + 1
-    );
-    if !config.learners.is_empty() {
-        text.push_str(&format!("; without a vote: {}", names(&config.learners)));
+    Fact::Committed {
+        entries: Entries { first: before.commit.0 + 1, last: state.commit.0 },
+        copies: cluster.members().filter(holds).count(),
+        disks: cluster.members().count(),
     }
-    text
 }
 
 /// Reports votes that a node granted or refused.
 fn votes(event: &Event, node: NodeId, told: &mut Vec<FeedItem>) {
     for sent in &event.sent {
-        let refused = match (sent.kind, sent.reject) {
-            (MessageKind::RequestVoteReply, Some(refused)) => refused,
+        let (candidate, term) = (sent.to, sent.term.0);
+        let fact = match (sent.kind, sent.reject) {
+            (MessageKind::RequestVoteReply, Some(false)) => Fact::Voted { node, candidate, term },
+            (MessageKind::RequestVoteReply, Some(true)) => {
+                Fact::RefusedVote { node, candidate, term }
+            }
             _ => continue,
         };
-        let text = if refused {
-            format!("{node} refuses to vote for {} in term {}", sent.to, sent.term)
-        } else {
-            format!("{node} votes for {} in term {}", sent.to, sent.term)
-        };
-        told.push(item(event, Level::Neutral, Mark::Election, text));
+        told.push(item(event, fact));
     }
 }
 
 /// Reports the end of a client's call.
 pub(crate) fn returned(event: &Event, client: &str, outcome: &Outcome) -> FeedItem {
-    let (level, text) = match outcome {
-        Outcome::Ok { node, .. } => (Level::Good, format!("{node} answers client {client}")),
-        Outcome::Failed(error) => {
-            (Level::Warning, format!("client {client}: failed, with no effect ({error})"))
-        }
-        Outcome::Unknown(error) => {
-            (Level::Bad, format!("client {client}: outcome unknown ({error})"))
-        }
+    let client = client.into();
+    let fact = match outcome {
+        Outcome::Ok { node, .. } => Fact::Answered { client, node: *node },
+        Outcome::Failed(error) => Fact::Failed { client, error: error.to_string().into() },
+        Outcome::Unknown(error) => Fact::OutcomeUnknown { client, error: error.to_string().into() },
     };
-    item(event, level, Mark::Client, text)
-}
-
-/// Explains what a command without a timeout waits for: none of these servers is up.
-pub(crate) fn waits_for(cluster: &Cluster, nodes: &[NodeId]) -> String {
-    let config = cluster.configuration();
-    let were_removed = !nodes.iter().any(|node| config.contains(*node));
-    let state = match (nodes, were_removed) {
-        ([_], true) => "was removed",
-        ([_], false) => "is down",
-        (_, true) => "were removed",
-        (_, false) => "are down",
-    };
-    let who = join(nodes);
-    format!("{who} {state}: this command has no timeout and waits until you press Ctrl-C")
-}
-
-/// Explains why no server talks to a client.
-pub(crate) fn not_admitted(certificates: Certificates) -> &'static str {
-    match certificates {
-        Certificates::Expired => {
-            "the certificates have expired; set certificates on makes new ones"
-        }
-        Certificates::On | Certificates::Off => {
-            "the servers ask for a certificate: add --cacert=ca.crt --cert=client.crt \
-             --key=client.key"
-        }
-    }
-}
-
-/// Says when members can change again, after etcd has refused a change because of an unhealthy
-/// member (`--strict-reconfig-check`).
-pub(crate) fn when_healthy(cluster: &Cluster) -> String {
-    let left = |node: &sim::Node| {
-        node.member().and_then(|it| it.healthy_in(node.local_time(cluster.now())))
-    };
-    let are_connected =
-        cluster.nodes().filter(|node| node.is_running()).all(|node| left(node).is_some());
-    let advice = if are_connected {
-        "wait a few seconds, and try again"
-    } else {
-        "first repair the cluster"
-    };
-    format!("{advice}: members can change when all of them have been connected for 5s")
+    item(event, fact)
 }
 
 #[cfg(test)]
@@ -367,7 +270,7 @@ mod tests {
         let setup = script.to_owned();
         let session = Session::new(Opening { nodes, seed: 1, setup, ..Opening::default() })
             .expect("a good script");
-        session.feed().iter().map(|item| (item.mark, item.text.clone())).collect()
+        session.feed().iter().map(|item| (item.mark, item.fact.to_string())).collect()
     }
 
     /// Checks that the feed after a script contains these texts, in this order.
@@ -389,11 +292,11 @@ mod tests {
             3,
             "until leader\nadvance 1s",
             &[
-                "n2 hasn’t heard from a leader for too long: it asks which nodes would vote for it (PreVote)",
-                "n2 starts an election in term 1 and votes for itself",
-                "n1 votes for n2 in term 1",
-                "n2 leads term 1, with 3 of 3 votes",
-                "entry 1 is committed: on 3 of 3 disks",
+                "n2 hasn’t heard from a leader for too long. It asks which nodes would vote for it (PreVote).",
+                "n2 starts an election in term 1 and votes for itself.",
+                "n1 votes for n2 in term 1.",
+                "n2 leads term 1, with 3 of 3 votes.",
+                "Entry 1 is committed. It is on 3 of 3 disks.",
             ],
         );
     }
@@ -418,8 +321,7 @@ mod tests {
     #[test]
     fn gives_the_reason_why_a_leader_steps_down() {
         let cut_off = "until leader\ntransfer n1\nuntil leader is n1\nisolate n1\nadvance 3s";
-        let reason =
-            "n1 steps down as leader of term 2: it no longer hears from a quorum (CheckQuorum)";
+        let reason = "n1 steps down as leader of term 2, because it no longer hears from a quorum (CheckQuorum).";
         check(3, cut_off, &["isolate n1", reason]);
         let deposed = "set check-quorum off\nuntil leader\ntransfer n1\nuntil leader is n1\n\
                        partition n1 | n2 n3\netcdctl --endpoints=n1 --command-timeout=1s put a 1\n\
@@ -428,10 +330,10 @@ mod tests {
             3,
             deposed,
             &[
-                "client a asks: --endpoints=n1 --command-timeout=1s put a 1",
-                "client a: outcome unknown (context deadline exceeded)",
+                "Client a asks: --endpoints=n1 --command-timeout=1s put a 1",
+                "Client a doesn’t know whether its request succeeded (context deadline exceeded).",
                 "heal",
-                "n1 steps down as leader of term 2: it hears of term 3",
+                "n1 steps down as leader of term 2, because term 3 has begun.",
             ],
         );
         let drops = told(3, deposed).into_iter().any(|(mark, text)| {
@@ -439,7 +341,7 @@ mod tests {
                 && text.starts_with("n1 drops entr")
                 && text.contains("never committed")
         });
-        assert!(drops, "the entry of the deposed leader is told to be dropped");
+        assert!(drops, "the feed reports the dropped entry of the deposed leader");
     }
 
     #[test]
@@ -449,10 +351,10 @@ mod tests {
             "until leader\netcdctl member add n4 --peer-urls=http://n4:2380 --learner\nstart n4\n\
              advance 1s\netcdctl member promote $n4\netcdctl member remove $n4\nadvance 2s",
             &[
-                "members are now: n1, n2, n3 (2 of 3 are a quorum); without a vote: n4",
-                "members are now: n1, n2, n3, n4 (3 of 4 are a quorum)",
-                "members are now: n1, n2, n3 (2 of 3 are a quorum)",
-                "n4 was removed from the cluster: its process ends",
+                "The voters are now n1, n2 and n3. The quorum is 2 of 3. n4 is a learner and has no vote.",
+                "The members are now n1, n2, n3 and n4. The quorum is 3 of 4.",
+                "The members are now n1, n2 and n3. The quorum is 2 of 3.",
+                "n4 was removed from the cluster, so its process ends.",
             ],
         );
     }
@@ -460,7 +362,7 @@ mod tests {
     #[test]
     fn ignores_refused_member_changes() {
         let told = told(3, "until leader\netcdctl member remove 99\nadvance 1s");
-        assert!(!told.iter().any(|(_, told)| told.starts_with("members")), "{told:#?}");
+        assert!(!told.iter().any(|(mark, _)| *mark == Mark::Members), "{told:#?}");
     }
 
     #[test]
@@ -469,9 +371,9 @@ mod tests {
             3,
             "until leader\netcdctl put a 1\nclient b etcdctl --endpoints=n3 get a --rev=99",
             &[
-                "client a asks: put a 1",
-                "n1 answers client a",
-                "client b: failed, with no effect (etcdserver: mvcc: required revision is a future revision)",
+                "Client a asks: put a 1",
+                "n1 answers client a.",
+                "The request of client b fails and has no effect (etcdserver: mvcc: required revision is a future revision).",
             ],
         );
     }

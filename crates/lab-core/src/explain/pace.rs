@@ -6,7 +6,7 @@ use sim::member::raft_core::{NodeId, Raft, RoleKind};
 use sim::{Chunks, Cluster, Node};
 
 use crate::explain::reach::largest_group;
-use crate::explain::requests::Asked;
+use crate::explain::requests::{Access, Asked};
 use crate::explain::view::{FeedItem, Mark};
 
 /// Messages in a row, from the first vote request to the last answer, or from a write to its `OK`.
@@ -102,11 +102,9 @@ fn is_first_request<'a>(
     calls: &Chunks<Asked>,
     feed: impl DoubleEndedIterator<Item = &'a FeedItem>,
 ) -> bool {
-    let is_read = |asked: &Asked| asked.request.starts_with("get ");
-    let is_write =
-        |asked: &Asked| ["put ", "del ", "txn"].iter().any(|verb| asked.request.starts_with(verb));
+    let is_read = |asked: &Asked| asked.access == Access::Read;
     let newest = || (0..calls.len()).rev().filter_map(|place| calls.get(place));
-    let Some(request) = newest().find(|asked| is_read(asked) || is_write(asked)) else {
+    let Some(request) = newest().find(|asked| asked.access != Access::Other) else {
         return false;
     };
     let is_late = !is_recent(cluster, request.at_micros);

@@ -6,6 +6,7 @@ use sim::member::raft_core::{Index, NodeId, Payload, Term};
 use sim::member::{Command, Proposal, Request, Response};
 use sim::{CallId, Chunks, Cluster, Event, HistoryRecord, Outcome};
 
+use crate::explain::facts::{Answer, Fate};
 use crate::explain::view::{Knows, RequestView};
 use crate::explain::words::readable;
 
@@ -15,6 +16,25 @@ const SEARCHED_MAX: usize = 5_000;
 /// Maximum length of a value that was read.
 const VALUE_CHARS: usize = 100;
 
+/// What a request does with keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Access {
+    Read,
+    Write,
+    /// It is about something else, such as members or leases, or it watches.
+    Other,
+}
+
+impl Access {
+    pub(crate) fn of(request: &Request) -> Access {
+        match request {
+            Request::Range { .. } => Access::Read,
+            Request::Put(_) | Request::DeleteRange(_) | Request::Txn(_) => Access::Write,
+            _ => Access::Other,
+        }
+    }
+}
+
 /// A client's call.
 #[derive(Clone, Debug)]
 pub(crate) struct Asked {
@@ -22,6 +42,7 @@ pub(crate) struct Asked {
     pub(crate) client: Arc<str>,
     /// The request, as typed.
     pub(crate) request: Arc<str>,
+    pub(crate) access: Access,
     pub(crate) seq: u64,
     pub(crate) at_micros: u64,
     /// Event and time of its end.
@@ -31,12 +52,19 @@ pub(crate) struct Asked {
 }
 
 impl Asked {
-    pub(crate) fn new(call: CallId, client: &str, request: &str, event: &Event) -> Asked {
+    pub(crate) fn new(
+        call: CallId,
+        client: &str,
+        request: &str,
+        access: Access,
+        event: &Event,
+    ) -> Asked {
         let (seq, at_micros) = (event.seq.0, event.at.0);
         Asked {
             call,
             client: client.into(),
             request: request.into(),
+            access,
             seq,
             at_micros,
             ended: None,
@@ -45,35 +73,36 @@ impl Asked {
     }
 }
 
-/// State of a call as its client knows it, in a few words, with the server that answered.
-pub(crate) fn known(cluster: &Cluster, call: CallId) -> (Knows, String, Option<NodeId>) {
+/// State of a call as its client knows it, with the answer and the server that answered.
+pub(crate) fn known(cluster: &Cluster, call: CallId) -> (Knows, Answer, Option<NodeId>) {
     match cluster.outcome(call) {
         None => {
             let under_way = cluster.live_calls().find(|live| live.id == call);
-            // While it looks for a server, it knocks at its endpoints in turn.
+            // While it looks for a server, it tries its endpoints in turn.
             let node = under_way.and_then(|live| live.node().or(live.endpoints.first().copied()));
-            (Knows::Waiting, String::new(), node)
+            (Knows::Waiting, Answer::Pending, node)
         }
         Some(Outcome::Ok { node, response: Response::Watch(last), .. }) if last.canceled => {
-            let why = if last.compact_revision.0 > 0 { "compacted" } else { "canceled" };
-            (Knows::Failed, why.to_owned(), Some(*node))
+            let why =
+                if last.compact_revision.0 > 0 { Answer::Compacted } else { Answer::Canceled };
+            (Knows::Failed, why, Some(*node))
         }
         Some(Outcome::Ok { node, response, .. }) => {
-            (Knows::Acknowledged, in_few_words(response), Some(*node))
+            (Knows::Acknowledged, summary(response), Some(*node))
         }
-        Some(Outcome::Failed(error)) => (Knows::Failed, error.to_string(), None),
-        Some(Outcome::Unknown(error)) => (Knows::Unknown, error.to_string(), None),
+        Some(Outcome::Failed(error)) => (Knows::Failed, Answer::Error(error.to_string()), None),
+        Some(Outcome::Unknown(error)) => (Knows::Unknown, Answer::Error(error.to_string()), None),
     }
 }
 
-/// The value that was read, or `OK`.
-fn in_few_words(response: &Response) -> String {
-    let Response::Range(found) = response else { return "OK".to_owned() };
-    match (found.kvs.as_slice(), found.count) {
-        ([one], _) if !one.value.as_slice().is_empty() => readable(&one.value, VALUE_CHARS),
-        (_, 0) => "no such key".to_owned(),
-        (_, 1) => "1 key".to_owned(),
-        (_, count) => format!("{count} keys"),
+/// The value that was read, or the number of keys.
+fn summary(response: &Response) -> Answer {
+    let Response::Range(found) = response else { return Answer::Done };
+    match found.kvs.as_slice() {
+        [one] if !one.value.as_slice().is_empty() => {
+            Answer::Value(readable(&one.value, VALUE_CHARS))
+        }
+        _ => Answer::Keys(found.count),
     }
 }
 
@@ -93,7 +122,7 @@ pub(crate) fn requests(
         if only_unknown && knows != Knows::Unknown {
             continue;
         }
-        let seen = (knows == Knows::Unknown).then(|| {
+        let fate = (knows == Knows::Unknown).then(|| {
             let logs = logs.get_or_insert_with(|| look_through(cluster));
             fate(cluster, asked.call, logs)
         });
@@ -108,7 +137,7 @@ pub(crate) fn requests(
             seq: asked.seq,
             ended: asked.ended,
             revision: revision(cluster, asked.call),
-            seen: seen.unwrap_or_default(),
+            fate: fate.flatten(),
         });
     }
     views
@@ -157,15 +186,15 @@ fn look_through(cluster: &Cluster) -> Vec<Seen> {
 }
 
 /// What the lab knows about a write with an unknown outcome. An entry does not name its call, so
-/// equal calls are counted against equal entries. If that does not decide it, the text is empty.
-fn fate(cluster: &Cluster, call: CallId, logs: &[Seen]) -> String {
+/// equal calls are counted against equal entries. `None` if that does not decide it.
+fn fate(cluster: &Cluster, call: CallId, logs: &[Seen]) -> Option<Fate> {
     let calls = || {
         cluster.history().iter().filter_map(|record| match record {
             HistoryRecord::Call { call, request, .. } => Some((*call, &**request)),
             HistoryRecord::Told { .. } | HistoryRecord::Return { .. } => None,
         })
     };
-    let Some((_, asked)) = calls().find(|(id, _)| *id == call) else { return String::new() };
+    let (_, asked) = calls().find(|(id, _)| *id == call)?;
     let is_it = |command: &Command| match (asked, command) {
         (Request::Put(asked), Command::Put(put)) => asked == put,
         (Request::DeleteRange(asked), Command::DeleteRange(range)) => asked == range,
@@ -181,27 +210,21 @@ fn fate(cluster: &Cluster, call: CallId, logs: &[Seen]) -> String {
     let compacted = cluster.nodes().any(|node| node.disk().stored().snapshot.is_some());
     match (committed.last(), found.last()) {
         (Some(seen), _) if committed.len() >= acknowledged + unsettled => match unsettled {
-            1 if acknowledged == 0 => format!("it succeeded: entry {} is committed", seen.index),
-            _ => "it succeeded, as did every request like it".to_owned(),
+            1 if acknowledged == 0 => Some(Fate::Committed { index: seen.index.0 }),
+            _ => Some(Fate::AllCommitted),
         },
-        (Some(_), _) if committed.len() > acknowledged => {
-            "some requests like it have succeeded, others haven’t yet".to_owned()
-        }
+        (Some(_), _) if committed.len() > acknowledged => Some(Fate::SomeCommitted),
         (_, Some(seen)) if !seen.committed => {
-            format!("not done yet: entry {} on {} isn’t committed", seen.index, seen.node)
+            Some(Fate::Uncommitted { index: seen.index.0, node: seen.node })
         }
-        _ if compacted
-            || !matches!(asked, Request::Put(_) | Request::DeleteRange(_) | Request::Txn(_)) =>
-        {
-            String::new()
-        }
-        _ => "not done yet: no running node has it in its log".to_owned(),
+        _ if compacted || Access::of(asked) != Access::Write => None,
+        _ => Some(Fate::InNoLog),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::explain::view::Knows;
+    use super::*;
     use crate::session::{Opening, Session};
 
     fn session(setup: &str) -> Session {
@@ -213,7 +236,7 @@ mod tests {
         let script = "until leader\nrepeat 3 etcdctl put a 1\netcdctl compaction 4\n\
                       etcdctl watch a --rev=2";
         let watch = session(script).views().requests(1, false).remove(0);
-        assert_eq!((watch.knows, watch.answer.as_str()), (Knows::Failed, "compacted"));
+        assert_eq!((watch.knows, watch.answer), (Knows::Failed, Answer::Compacted));
     }
 
     #[test]
@@ -244,10 +267,12 @@ mod tests {
         let script = "until leader\netcdctl put a 1\netcdctl get a\netcdctl get b\nisolate n3\n\
                       etcdctl --endpoints=n3 put a 2";
         let requests = session(script).views().requests(10, false);
-        let seen: Vec<_> = requests.iter().map(|view| (view.node, view.answer.as_str())).collect();
+        let seen: Vec<_> =
+            requests.iter().map(|view| (view.node, view.answer.to_string())).collect();
         let timeout = "context deadline exceeded";
         let expected =
-            [(Some(3), timeout), (Some(1), "no such key"), (Some(1), "1"), (Some(1), "OK")];
+            [(Some(3), timeout), (Some(1), "no such key"), (Some(1), "1"), (Some(1), "OK")]
+                .map(|(node, text)| (node, text.to_owned()));
         assert_eq!(seen, expected);
     }
 
@@ -258,13 +283,12 @@ mod tests {
         let fate = |script: &str| {
             let unknown = session(script).views().requests(10, true);
             assert_eq!(unknown.len(), 1, "{script}");
-            unknown[0].seen.clone()
+            unknown[0].fate
         };
-        assert!(fate(cut).starts_with("not done yet: entry "), "{}", fate(cut));
-        let healed = fate(&format!("{cut}heal\nadvance 3s"));
-        assert!(healed.starts_with("it succeeded: entry "), "{healed}");
+        assert_eq!(fate(cut), Some(Fate::Uncommitted { index: 3, node: NodeId(1) }));
+        assert_eq!(fate(&format!("{cut}heal\nadvance 3s")), Some(Fate::Committed { index: 3 }));
         let overruled =
             format!("{cut}until leader is n2 or leader is n3\nadvance 1s\nheal\nadvance 3s");
-        assert_eq!(fate(&overruled), "not done yet: no running node has it in its log");
+        assert_eq!(fate(&overruled), Some(Fate::InNoLog));
     }
 }

@@ -7,8 +7,9 @@ use sim::member::kv_core::{KeyValue, RangeRequest};
 use sim::member::raft_core::{Body, Index, Message, NodeSet, ProgressState, Raft, RoleKind, Rule};
 use sim::{Cluster, Fate, Flight, Node, Sent};
 
-use crate::explain::causes::says;
+use crate::explain::causes::content;
 use crate::explain::diagnose::diagnose;
+use crate::explain::facts::ViolationView;
 use crate::explain::narrate::Narrator;
 use crate::explain::reach::groups;
 use crate::explain::requests::{Asked, known};
@@ -27,7 +28,7 @@ const VALUE_CHARS: usize = 200;
 /// Maximum number of keys, and length of their values, if only one store is shown.
 const STORE: (i64, usize) = (400, 4_000);
 
-/// A disk that takes less to save a write is not worth a mention.
+/// Minimum sync latency of a disk that is shown as slow.
 pub(crate) const SLOW_DISK: Micros = Micros(50_000);
 
 /// Whether to list the keys of the stores.
@@ -70,7 +71,7 @@ pub(crate) fn stage<'a>(
             running: u8::try_from(running).unwrap_or(voters),
         },
         rules_off: rules_off(cluster),
-        violation: cluster.violation().map(ToString::to_string),
+        violation: cluster.violation().map(ViolationView::from),
     }
 }
 
@@ -208,11 +209,6 @@ fn timer(cluster: &Cluster, node: &Node) -> Option<TimerView> {
     Some(TimerView { start_micros: start.0, end_micros: end.0 })
 }
 
-/// Election timers of all nodes that have one.
-pub(crate) fn timers(cluster: &Cluster) -> Vec<(u8, TimerView)> {
-    cluster.nodes().filter_map(|node| Some((node.id().0, timer(cluster, node)?))).collect()
-}
-
 fn votes(raft: &Raft) -> Option<VotesView> {
     match raft.role_kind() {
         RoleKind::Candidate | RoleKind::PreCandidate => Some(VotesView {
@@ -316,15 +312,13 @@ pub(crate) fn flights(cluster: &Cluster) -> Vec<FlightView> {
 }
 
 fn flight(flight: &Flight) -> FlightView {
-    let (kind, label) = shape(&flight.message);
     FlightView {
         id: flight.id.0,
         from: flight.from.0,
         to: flight.to.0,
-        kind,
+        kind: shape(&flight.message),
         name: flight.message.kind().name(),
-        label,
-        text: says(&Sent::of(flight.id, &flight.message)),
+        content: content(&Sent::of(flight.id, &flight.message)),
         term: flight.message.term.0,
         sent_micros: flight.sent_at.0,
         arrives_micros: flight.arrives_at().0,
@@ -335,25 +329,26 @@ fn flight(flight: &Flight) -> FlightView {
     }
 }
 
-fn shape(message: &Message) -> (FlightKind, String) {
-    let none = String::new();
+fn shape(message: &Message) -> FlightKind {
     match &message.body {
-        Body::Heartbeat { .. } => (FlightKind::Heartbeat, none),
-        Body::AppendEntries { entries, .. } if entries.is_empty() => (FlightKind::Append, none),
-        Body::AppendEntries { entries, .. } => (FlightKind::Append, format!("+{}", entries.len())),
-        Body::AppendAccepted { .. } | Body::HeartbeatReply { .. } => (FlightKind::Reply, none),
-        Body::AppendRejected { .. } => (FlightKind::Reply, "no".to_owned()),
-        Body::PreVote { .. } => (FlightKind::VoteRequest, "?".to_owned()),
-        Body::RequestVote { .. } => (FlightKind::VoteRequest, none),
+        Body::Heartbeat { .. } => FlightKind::Heartbeat,
+        Body::AppendEntries { .. } => FlightKind::Append,
+        Body::AppendAccepted { .. } | Body::AppendRejected { .. } | Body::HeartbeatReply { .. } => {
+            FlightKind::Reply
+        }
+        Body::PreVote { .. } | Body::RequestVote { .. } => FlightKind::VoteRequest,
         Body::PreVoteReply { granted, .. } | Body::RequestVoteReply { granted, .. } => {
-            (if *granted { FlightKind::Vote } else { FlightKind::VoteRefused }, none)
+            if *granted {
+                FlightKind::Vote
+            } else {
+                FlightKind::VoteRefused
+            }
         }
-        Body::InstallSnapshot { .. } => (FlightKind::Snapshot, none),
-        Body::Propose { .. } => (FlightKind::Other, "write".to_owned()),
-        Body::ReadIndex { .. } | Body::ReadIndexReply { .. } => {
-            (FlightKind::Other, "read".to_owned())
-        }
-        Body::TimeoutNow => (FlightKind::Other, "now".to_owned()),
+        Body::InstallSnapshot { .. } => FlightKind::Snapshot,
+        Body::Propose { .. }
+        | Body::ReadIndex { .. }
+        | Body::ReadIndexReply { .. }
+        | Body::TimeoutNow => FlightKind::Other,
     }
 }
 

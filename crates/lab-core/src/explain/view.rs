@@ -4,11 +4,10 @@
 //! votes or compares indexes. Times are virtual microseconds, so positions on the screen depend on
 //! virtual time alone, and pausing shows the exact moment.
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 
-pub use crate::explain::entry::{Piece, PieceKind, TerminalEntry, Written};
+pub use crate::explain::entry::{Piece, PieceKind, Remark, TerminalEntry, Written};
+use crate::explain::facts::{Answer, Content, Effect, Fact, Fate, Status, Trigger, ViolationView};
 
 /// Everything about the cluster at one event.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,14 +34,14 @@ pub struct StageView {
     pub groups: Vec<Vec<u8>>,
     /// The leader, as defined by the language's word `leader`.
     pub leader: Option<u8>,
-    /// The state of the cluster in one sentence.
+    /// The state of the cluster, for the status line.
     pub diagnosis: Diagnosis,
     /// Quorum arithmetic over the configured voters.
     pub quorum: QuorumView,
     /// Rules of Raft that are switched off; not empty means "modified Raft".
     pub rules_off: Vec<String>,
-    /// The broken property, in words, if one broke.
-    pub violation: Option<String>,
+    /// The broken property, if one broke.
+    pub violation: Option<ViolationView>,
 }
 
 impl StageView {
@@ -55,19 +54,13 @@ impl StageView {
     }
 }
 
-/// State of the cluster, shown above the stage.
+/// State of the cluster, shown above the stage. `Display` gives its sentences.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnosis {
-    /// How bad it is.
+    /// Severity.
     pub level: Level,
-    /// One sentence: "n1 leads term 2 but reaches 2 of 5 voters: it cannot commit".
-    pub text: String,
-}
-
-impl fmt::Display for Diagnosis {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
+    /// The leader, or the reason why there is none.
+    pub status: Status,
 }
 
 /// Importance of a message, which colour alone never shows.
@@ -135,14 +128,14 @@ pub struct NodeView {
     pub keys: Vec<KeyRow>,
     /// Clock speed in parts per million; 1,000,000 is exact.
     pub clock_ppm: u64,
-    /// How its disk does.
+    /// State of its disk.
     pub disk: Disk,
 }
 
 /// State of a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Disk {
-    /// It saves so quickly that nobody would see it.
+    /// Writes take too little time to be shown.
     Quick,
     /// It is slow, and has nothing to do.
     Slow,
@@ -255,7 +248,7 @@ pub struct KeyRow {
 /// The store of one node, up to a maximum size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoreView {
-    /// Whose it is.
+    /// The node that has this store.
     pub node: u8,
     /// Its revision.
     pub revision: i64,
@@ -323,10 +316,8 @@ pub struct FlightView {
     pub kind: FlightKind,
     /// Its name: `AppendEntries`, `RequestVote`, …
     pub name: &'static str,
-    /// A short label drawn on it (`+2`), often empty.
-    pub label: String,
-    /// Its content in one line.
-    pub text: String,
+    /// Its content.
+    pub content: Content,
     /// The term it carries.
     pub term: u64,
     /// When it left.
@@ -340,12 +331,15 @@ pub struct FlightView {
 impl FlightView {
     /// Its content in one line.
     pub fn content(&self) -> String {
-        self.text.clone()
+        self.content.to_string()
     }
 
-    /// A short label drawn on it (`+2`), often empty.
+    /// Label drawn on it: the number of its entries (`+2`), or nothing.
     pub fn caption(&self) -> String {
-        self.label.clone()
+        match self.content {
+            Content::Append { count: count @ 1.., .. } => format!("+{count}"),
+            _ => String::new(),
+        }
     }
 }
 
@@ -356,7 +350,7 @@ pub struct LostView {
     pub from: u8,
     /// Receiver.
     pub to: u8,
-    /// When.
+    /// Time of the loss.
     pub at_micros: u64,
 }
 
@@ -371,8 +365,8 @@ pub struct ClientView {
     pub request: String,
     /// State of the request, as the client knows it.
     pub knows: Knows,
-    /// The answer or error in a few words: `OK`, `context deadline exceeded`.
-    pub answer: String,
+    /// The answer or error.
+    pub answer: Answer,
     /// When it sent the request.
     pub since_micros: u64,
     /// Whether it is frozen (`pause client`).
@@ -402,13 +396,13 @@ pub enum Knows {
 }
 
 /// One line of the event feed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FeedItem {
     /// The event.
     pub seq: u64,
     /// Its time.
     pub at_micros: u64,
-    /// How much it matters.
+    /// Importance.
     pub level: Level,
     /// Kind of mark on the timeline.
     pub mark: Mark,
@@ -416,9 +410,9 @@ pub struct FeedItem {
     pub node: Option<u8>,
     /// The term in which it happened; 0 if none.
     pub term: u64,
-    /// "n4 became leader of term 3 with 3 of 5 votes".
-    pub text: String,
-    /// The event that brought it about.
+    /// What happened.
+    pub fact: Fact,
+    /// The event that caused it.
     pub cause: Option<u64>,
 }
 
@@ -497,8 +491,8 @@ pub struct RequestView {
     pub node: Option<u8>,
     /// Its state, as the client knows it.
     pub knows: Knows,
-    /// The answer or error in a few words.
-    pub answer: String,
+    /// The answer or error.
+    pub answer: Answer,
     /// When it was sent.
     pub at_micros: u64,
     /// The event at which it was sent.
@@ -507,11 +501,11 @@ pub struct RequestView {
     pub ended: Option<(u64, u64)>,
     /// The revision in the answer.
     pub revision: Option<i64>,
-    /// If the client does not know the outcome: what the lab knows about it. Often empty.
-    pub seen: String,
+    /// If the client does not know the outcome: what the logs show, if they decide it.
+    pub fate: Option<Fate>,
 }
 
-/// One step in the chain of causes of an event.
+/// One step in the chain of causes of an event. `Display` gives its sentences.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CauseView {
     /// The event.
@@ -522,9 +516,10 @@ pub struct CauseView {
     pub node: Option<u8>,
     /// The term of that node after the event; 0 if none.
     pub term: u64,
-    /// What happened, in one sentence: "n2's election timer runs out: it asks n1 and n3 who would
-    /// vote for it".
-    pub text: String,
+    /// What triggered it.
+    pub trigger: Trigger,
+    /// Its effects on its node.
+    pub effects: Vec<Effect>,
     /// The event that caused it; `None` for commands and timers. The last step of a chain has one
     /// only if the chain was cut short.
     pub cause: Option<u64>,

@@ -5,15 +5,6 @@ use std::fmt::Write as _;
 use sim::member::kv_core::Bytes;
 use sim::member::raft_core::NodeId;
 
-/// A count with its noun: `1 entry`, `3 entries`.
-pub(crate) fn in_words(count: u64, thing: &str) -> String {
-    match (count, thing.strip_suffix('y').filter(|_| thing != "key")) {
-        (1, _) => format!("1 {thing}"),
-        (_, Some(stem)) => format!("{count} {stem}ies"),
-        (_, None) => format!("{count} {thing}s"),
-    }
-}
-
 /// A list of nodes: "n1", "n1 and n2", "n1, n2 and n3".
 pub(crate) fn join(nodes: &[NodeId]) -> String {
     match nodes {

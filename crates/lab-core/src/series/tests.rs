@@ -73,6 +73,67 @@ fn records_who_led_and_when() {
     assert_eq!(rows[2][1], session.cluster().leader().unwrap().to_string());
 }
 
+const LED_BY_N1: &str = "until leader\ntransfer n1\nuntil leader is n1\nadvance 6s\n";
+
+/// The nodes whose reigns are open.
+fn leaders(series: &Series) -> Vec<u8> {
+    series.reigns().iter().filter(|reign| reign.to.is_none()).map(|reign| reign.node).collect()
+}
+
+#[test]
+fn ends_a_reign_at_once_when_a_line_ends_the_leaders_process() {
+    for line in [
+        "crash leader",
+        "tear leader",
+        "destroy leader",
+        "destroy n1",
+        "client b crash n1",
+        "pause n1\ndestroy n1",
+    ] {
+        let mut session = session(3, LED_BY_N1);
+        let now = session.now_micros();
+        play(&mut session, &format!("{line}\nadvance 100ms"));
+        let last = taken(&session).reigns().last().copied().expect("a reign");
+        assert_eq!((last.node, last.to), (1, Some(now)), "{line}");
+    }
+}
+
+#[test]
+fn ends_a_reign_when_the_leader_is_removed_or_steps_down() {
+    for line in ["etcdctl member remove $n1", "transfer n2", "isolate n1"] {
+        let mut session = session(3, LED_BY_N1);
+        play(&mut session, &format!("{line}\nadvance 6s"));
+        let leader = session.cluster().leader().expect("a new leader").0;
+        assert_ne!(leader, 1, "{line}");
+        assert_eq!(leaders(&taken(&session)), [leader], "{line}");
+    }
+}
+
+#[test]
+fn keeps_a_reign_while_the_leader_thinks_it_leads() {
+    for line in ["pause leader", "destroy follower", "crash n2", "clock n1 2x", "isolate n1"] {
+        let mut session = session(3, LED_BY_N1);
+        play(&mut session, line);
+        assert_eq!(leaders(&taken(&session)), [1], "{line}");
+    }
+}
+
+#[test]
+fn forgets_the_reigns_of_a_cluster_that_was_replaced() {
+    let restore = "etcdctl --endpoints=n1 snapshot save backup.db\n\
+                   etcdutl snapshot restore backup.db --data-dir new --name n1 \
+                   --initial-cluster n1=http://n1:2380 \
+                   --initial-advertise-peer-urls http://n1:2380\nnodes 1 from new";
+    for lines in [restore, "nodes 5", "seed 2"] {
+        let mut session = session(3, LED_BY_N1);
+        let mut series = taken(&session);
+        play(&mut session, &format!("{lines}\nadvance 60s"));
+        series.take(&session);
+        let leader = session.cluster().leader().expect("a leader").0;
+        assert_eq!((series.reigns().len(), leaders(&series)), (1, vec![leader]), "{lines}");
+    }
+}
+
 #[test]
 fn reads_step_by_step_the_same_as_at_once() {
     let mut session = session(3, "until leader\n");

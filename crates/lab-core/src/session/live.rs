@@ -20,10 +20,11 @@ use super::judge::Judge;
 use super::running::{Running, WaitingFor};
 use super::timeline::Timeline;
 use super::{Traced, terminal};
+use crate::explain::facts::Fact;
 use crate::explain::journal::Journal;
 use crate::explain::narrate::{self, Narrator};
 use crate::explain::requests::Asked;
-use crate::explain::view::{FeedItem, GoalView, Level, Mark, PieceKind, TerminalEntry};
+use crate::explain::view::{FeedItem, GoalView, TerminalEntry};
 
 /// The recorded trace, if it is wanted: see [`super::Session::keep_trace`].
 pub(super) type Trace = Option<Vec<Traced>>;
@@ -189,10 +190,9 @@ impl Live {
     }
 
     pub(super) fn tell(&mut self, item: FeedItem) {
-        let remarkable = matches!(item.mark, Mark::Leader | Mark::StepDown | Mark::Violation)
-            && item.level != Level::Neutral;
-        if remarkable {
-            self.write_last(PieceKind::Remark, &item.text);
+        if let Fact::BecameLeader { .. } | Fact::SteppedDown { .. } | Fact::Violated(_) = item.fact
+        {
+            self.remark_on_event(item.fact.clone());
         }
         self.feed.push(Arc::new(item));
     }

@@ -13,11 +13,11 @@ use sim::{Call, CallError, CallId, ClientId, Event, EventKind, Outcome};
 
 use super::live::{Live, Trace};
 use super::running::{Process, Running, WaitingFor};
-use crate::explain::narrate;
-use crate::explain::requests::Asked;
+use crate::explain::requests::{Access, Asked};
 use crate::explain::view::PieceKind;
+use crate::explain::{narrate, remarks};
 
-/// Time after which a command that never ends is interrupted, if no one is there to do it.
+/// Time after which a command that never ends is interrupted, if the session is not interactive.
 const PATIENCE: Micros = Micros(10_000_000);
 
 /// Reason for a program's turn.
@@ -35,7 +35,7 @@ pub(super) enum Cause {
     Interrupted,
 }
 
-/// How long a command that watches needs time to hear of earlier changes.
+/// Time that a watch is given to receive earlier changes.
 const CATCHING_UP: Micros = Micros(1_000_000);
 
 impl Live {
@@ -339,16 +339,16 @@ impl Live {
         let is_late = outcome.and_then(Outcome::error) == Some(&CallError::DeadlineExceeded);
         if !self.admits(process) {
             if is_late || (is_watched && process.program.may_never_end()) {
-                let why = narrate::not_admitted(self.cluster.settings().certificates);
+                let why = remarks::not_admitted(self.cluster.settings().certificates);
                 self.write_last(PieceKind::Remark, why);
             }
         } else if let Some(nodes) = self.without_server(process).filter(|_| is_watched) {
-            let why = narrate::waits_for(&self.cluster, nodes);
+            let why = remarks::waits_for(&self.cluster, nodes);
             self.write_last(PieceKind::Remark, &why);
         }
         let refused = Some(&CallError::Server(ServerError::UnhealthyCluster));
         if outcome.and_then(Outcome::error) == refused {
-            self.write_last(PieceKind::Remark, &narrate::when_healthy(&self.cluster));
+            self.write_last(PieceKind::Remark, &remarks::when_healthy(&self.cluster));
         }
     }
 
@@ -373,8 +373,9 @@ impl Live {
         if is_first {
             self.tell(narrate::asked(event, client.as_str(), words));
         }
-        let asked = Asked::new(call, client.as_str(), &without_leading_flags(words), event);
         let request = self.cluster.live_call(call).map(|call| &*call.request);
+        let access = request.map_or(Access::Other, Access::of);
+        let asked = Asked::new(call, client.as_str(), &without_leading_flags(words), access, event);
         let renews = matches!(request, Some(Request::Lease(LeaseRequest::KeepAlive(_))));
         // A lock that is renewed in the background is still waited for, or held.
         if is_first || !renews {
@@ -466,7 +467,8 @@ mod tests {
         let setup = "until leader\nadvance 6s\ntransfer n2\nuntil leader is n2\ncrash n1\n\
                      etcdctl member remove $n1\nadvance 1s";
         let mut session = session(setup);
-        let remark = |session: &Session| session.terminal().last()?.remarks.first().cloned();
+        let remark =
+            |session: &Session| Some(session.terminal().last()?.remarks.first()?.to_string());
         session.apply("etcdctl --endpoints=n1 snapshot save backup.db").expect("a line");
         assert_eq!(
             remark(&session).as_deref(),

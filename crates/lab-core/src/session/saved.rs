@@ -20,6 +20,10 @@ const WAITING_MAX: usize = 10_000;
 const LEFT_OUT_MAX: usize = 20;
 
 impl Session {
+    /// Stands for a line in [`Session::undoes`] after another session was opened. No recorded line
+    /// equals it, since it is a comment.
+    pub const OPENED: &str = "# opened";
+
     /// This session as a script, with the event of every line. [`Session::restore`] and `lab run`
     /// read it.
     pub fn saved(&self) -> String {
@@ -206,7 +210,7 @@ impl Session {
         let mut loaded = Session::reopen(self.opening.clone(), saved)?;
         loaded.timeline.borrowed_until = Some(u64::MAX);
         loaded.reached.lend();
-        self.remember_for_undo("open another session");
+        self.remember_for_undo(Session::OPENED);
         let undo = std::mem::take(&mut self.undo);
         let reached = std::mem::take(&mut self.reached);
         *self = Session { undo, undo_forgotten: self.undo_forgotten, ..loaded };

@@ -8,7 +8,8 @@ use script::{ClientName, Command, Line, ScriptError};
 use super::live::Live;
 use super::running::Job;
 use super::terminal;
-use crate::explain::view::{PieceKind, TerminalEntry, Written};
+use crate::explain::facts::Fact;
+use crate::explain::view::{PieceKind, Remark, TerminalEntry, Written};
 
 /// Maximum number of lines shown of a text that could not be parsed.
 const SHOWN_MAX: usize = 500;
@@ -52,6 +53,14 @@ impl Live {
     pub(super) fn write_last(&mut self, kind: PieceKind, text: &str) {
         if let Some(id) = self.entries.last().map(|entry| entry.id) {
             self.write(id, kind, text);
+        }
+    }
+
+    /// Reports an event below the newest line.
+    pub(super) fn remark_on_event(&mut self, fact: Fact) {
+        if let Some(newest) = self.entries.last_mut().map(Arc::make_mut) {
+            let written = newest.remark(Remark::Event(fact));
+            newest.show(written);
         }
     }
 
@@ -142,7 +151,7 @@ mod tests {
         let from = session.terminal().len();
         session.apply("crash leader\netcdctl get name").expect("two lines");
         advance(&mut session, 5_000_000);
-        let elected = "Remark: n3 leads term 2, with 2 of 3 votes\n";
+        let elected = "Remark: n3 leads term 2, with 2 of 3 votes.\n";
         let read = format!("$ crash leader\n$ etcdctl get name\n{elected}Output: name\njohn\n");
         assert_eq!(shown(&session, from), read);
 
@@ -154,7 +163,7 @@ mod tests {
         let text = shown(&session, from);
         assert!(text.contains("Error: error: unknown command"), "{text}");
         assert!(text.contains("\nExit: [exit 1]\n$ crash leader\n"), "{text}");
-        assert!(text.ends_with("of 3 votes\n"), "{text}");
+        assert!(text.ends_with("of 3 votes.\n"), "{text}");
     }
 
     #[test]

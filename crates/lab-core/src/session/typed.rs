@@ -157,7 +157,7 @@ mod tests {
         let mut session = session("until leader");
         let entry = run(&mut session, "etcdctl put greeting “Hello”");
         assert_eq!((entry.stdout.as_str(), entry.exit), ("OK\n", Some(0)));
-        assert!(entry.remarks.iter().any(|remark| remark.contains("straight ones")));
+        assert!(entry.remarks.iter().any(|remark| remark.to_string().contains("straight ones")));
         assert_eq!(run(&mut session, "etcdctl get greeting").stdout, "greeting\n“Hello”\n");
     }
 

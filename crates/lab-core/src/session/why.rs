@@ -11,6 +11,7 @@ use sim::{Event, EventKind, NodeState, Seq};
 
 use super::{Session, Traced};
 use crate::explain::causes::{Step, say};
+use crate::explain::facts::Fact;
 use crate::explain::view::{CauseView, FeedItem, Mark};
 
 /// Maximum length of a chain. A pipeline without pauses would make it endless.
@@ -98,11 +99,11 @@ impl Session {
         }
     }
 
-    /// Text of the feed about a client's call or its end.
-    fn told_of(&self, event: &Event) -> Option<String> {
+    /// Fact of the feed about a client's call or its end.
+    fn told_of(&self, event: &Event) -> Option<Fact> {
         let is_of_a_client =
             |item: &&Arc<FeedItem>| item.seq == event.seq.0 && item.mark == Mark::Client;
-        self.told().find(is_of_a_client).map(|item| item.text.clone())
+        self.told().find(is_of_a_client).map(|item| item.fact.clone())
     }
 
     /// The line that a command or a client's call comes from: the last one executed before the
@@ -127,7 +128,7 @@ mod tests {
 
     /// The causes of the first feed item that contains `text`.
     fn chain(session: &Session, text: &str) -> Vec<CauseView> {
-        let item = session.feed().iter().rev().find(|item| item.text.contains(text));
+        let item = session.feed().iter().rev().find(|item| item.fact.to_string().contains(text));
         let item = item.unwrap_or_else(|| panic!("{text} is told"));
         let chain = session.why(item.seq);
         assert_eq!(chain.first().map(|step| step.seq), Some(item.seq));
@@ -142,7 +143,7 @@ mod tests {
     #[track_caller]
     fn check(session: &Session, told: &str, expected: &[&str]) {
         let chain = chain(session, told);
-        let texts: Vec<&str> = chain.iter().map(|step| step.text.as_str()).collect();
+        let texts: Vec<String> = chain.iter().map(CauseView::to_string).collect();
         let mut rest = texts.iter();
         for part in expected {
             assert!(rest.any(|text| text.contains(part)), "{part:?}, in its turn, in {texts:#?}");
@@ -155,18 +156,18 @@ mod tests {
     fn traces_a_commit_back_to_the_request() {
         let session = session("until leader\nadvance 1s\netcdctl put name john\nadvance 1s");
         let commit = [
-            "AppendAccepted from n3: “my log equals yours up to 2”: it now knows that entry 2 is",
-            "what n3 wrote is now safe on its disk: it sends AppendAccepted to n2",
-            "n3 receives AppendEntries from n2: “entry 2 follows 1 (term 1)",
+            "AppendAccepted from n3, saying “My log matches yours up to entry 2.” n2 now knows",
+            "What n3 wrote is now safe on its disk. n3 sends AppendAccepted to n2",
+            "n3 receives AppendEntries from n2, saying “Add entry 2 after entry 1 of term 1.",
             "n2 receives Propose from n1",
-            "the client's request reaches n1",
-            "client a asks: put name john",
+            "The client’s request reaches n1",
+            "Client a asks: put name john",
         ];
-        check(&session, "entry 2 is committed", &commit);
+        check(&session, "Entry 2 is committed", &commit);
         check(
             &session,
             "n1 answers client a",
-            &["n1 answers", "it now knows that entry 2", commit[5]],
+            &["n1 answers", "n1 now knows that entry 2", commit[5]],
         );
     }
 
@@ -178,18 +179,21 @@ mod tests {
             "RequestVote from",
             "starts an election",
             "PreVote from",
-            "’s election timer runs out: it hasn’t heard from a leader for too long",
+            "’s election timer runs out, because it hasn’t heard from a leader for too long",
         ];
         check(&session, "leads term 1", &election);
         check(&session, "leads term 2", &election);
-        check(&session, "isolate leader", &["the line `isolate leader` runs"]);
-        check(&session, "steps down", &["not a quorum (CheckQuorum)"]);
+        check(&session, "isolate leader", &["The line `isolate leader` runs"]);
+        check(&session, "steps down", &["less than a quorum (CheckQuorum)"]);
         assert_eq!(session.why(session.end() + 1), []);
 
         let session = self::session("until leader\nadvance 1s\ncrash leader\nadvance 3s");
-        let crash = ["’s election timer runs out", "the line `crash leader` runs"];
+        let crash = ["’s election timer runs out", "The line `crash leader` runs"];
         check(&session, "leads term 2", &crash);
-        assert_eq!(session.why(0)[0].text, "the cluster is switched on, and all nodes start");
+        assert_eq!(
+            session.why(0)[0].to_string(),
+            "The cluster is switched on, and all nodes start."
+        );
     }
 
     #[test]
@@ -198,9 +202,9 @@ mod tests {
                       clock n1 10x\nuntil role n1 = leader\nclock n1 1x\ncut n1 n3\nclock n2 10x\nadvance 2s";
         let session = session(script);
         let broken = session.feed().iter().find(|item| item.mark == Mark::Violation);
-        let broken = broken.expect("a property broke").text.clone();
+        let broken = broken.expect("a property broke").fact.to_string();
         let root = [
-            "what n3 wrote is now safe on its disk: it sends RequestVoteReply to n2",
+            "What n3 wrote is now safe on its disk. n3 sends RequestVoteReply to n2",
             "n3 receives RequestVote from n2",
             "n2’s election timer runs out",
         ];

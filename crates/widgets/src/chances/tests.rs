@@ -1,3 +1,4 @@
+use lab_core::explain::facts::Fact;
 use lab_core::session::{Opening, Session};
 
 use super::*;
@@ -102,9 +103,13 @@ fn writes_a_run_as_lines_that_replay_it() {
             let lines = wanted.lines(run.seed).unwrap();
             let setup = lines.clone();
             let session = Session::new(Opening { setup, ..Opening::default() }).expect("a script");
-            let leads = session.feed().iter().rfind(|item| item.text.contains(" leads term "));
+            let leads =
+                session.feed().iter().rfind(|item| matches!(item.fact, Fact::BecameLeader { .. }));
             let end = leads.expect("a leader").at_micros;
-            let begin = session.feed().iter().find(|item| item.text.starts_with("crash"));
+            let begin = session
+                .feed()
+                .iter()
+                .find(|item| matches!(item.fact, Fact::LineEndedProcess { .. }));
             assert_eq!(end - begin.map_or(0, |item| item.at_micros), run.micros, "{lines}");
         }
     }
@@ -118,6 +123,4 @@ fn gives_up_runs_without_a_leader() {
     assert_eq!((chances.tally().led, chances.tally().given_up), (0, 3));
     assert_eq!(chances.tally().median_ms(), None);
     assert_eq!(chances.tally().histogram(10), []);
-    let rows = chances.tally().rows();
-    assert_eq!(rows.last().unwrap()[1], "3 (100.0 %)");
 }

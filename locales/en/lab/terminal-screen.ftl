@@ -1,0 +1,20 @@
+### The screen of the terminal. What a command prints is not translated.
+
+terminal-screen-label = Terminal screen
+terminal-output-label = Terminal output
+terminal-empty = Type a command, or click in the picture to see the command here. Try: { $command }
+terminal-earlier-lines =
+    { $count ->
+        [one] … { $count } earlier line
+       *[other] … { $count } earlier lines
+    }
+terminal-waiting-for-answer = waiting for an answer…
+terminal-back-to-goal = Back to the goal
+# Stands before the next command of an example.
+terminal-type-label = Type:
+
+## Notes beside a line that hasn’t run yet.
+
+terminal-line-waits = Waiting for the running command to end.
+terminal-line-stopped = The run has stopped. Press Undo to continue.
+terminal-more-lines = … { $count } more
