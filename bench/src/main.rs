@@ -46,7 +46,7 @@ fn measure(what: &str, host: &dyn Host) -> bool {
 fn hashes(host: &dyn Host) {
     for seed in 1..=1_000 {
         let hash = lab_core::fingerprint::fingerprint(seed);
-        host.say(&hash.map_or_else(|error| error, |hash| format!("{seed} {hash:016x}")), 0.0);
+        host.record(&hash.map_or_else(|error| error, |hash| format!("{seed} {hash:016x}")), 0.0);
     }
 }
 

@@ -18,6 +18,10 @@ extern "C" {
     #[wasm_bindgen(js_namespace = raftLab, js_name = onNews)]
     pub(crate) fn on_news(listener: &Function);
 
+    /// Fires `change` when the reader chooses a theme.
+    #[wasm_bindgen(js_namespace = raftLab)]
+    pub(crate) fn theme() -> web_sys::EventTarget;
+
     /// Copies a text to the clipboard. `on_done` gets `"copied"` or `"refused"`.
     #[wasm_bindgen(js_namespace = raftLab, js_name = copyText)]
     pub(crate) fn copy_text(text: &str, on_done: &Function);

@@ -19,7 +19,7 @@ use web_sys::HtmlCanvasElement;
 
 pub(crate) use axis::{Tick, count_ticks, time_ticks};
 
-use crate::dom::{El, document, el, table, window};
+use crate::dom::{El, el, table, window};
 
 /// The area between the axes, in data coordinates.
 type PlotArea<'a> = ChartContext<'a, CanvasBackend, Cartesian2d<RangedCoordf64, RangedCoordf64>>;
@@ -150,7 +150,7 @@ impl Chart {
         let mounted = self.canvas.mounted(redraw())?;
         let dark = window()?.match_media("(prefers-color-scheme: dark)").ok()??;
         mounted.listen(&dark, "change", redraw());
-        mounted.listen(&document()?.into(), "raft-lab:theme", redraw());
+        mounted.listen(&crate::boot::theme(), "change", redraw());
         mounted.listen(&window()?.into(), "resize", redraw());
         let this = self.clone();
         mounted.listen(self.details.raw()?, "toggle", move || this.fill_table());

@@ -86,7 +86,7 @@
   // A frame in a strict sandbox may not load modules: then the first picture is all there is.
   const giveUp = (/** @type {Event} */ { target }) => {
     if (!(target instanceof HTMLScriptElement) || root.dataset.lab !== undefined) return;
-    for (const note of document.querySelectorAll(".first-picture-time")) note.textContent = "The live cluster can’t run in this frame.";
+    for (const note of document.querySelectorAll(".first-picture-time")) note.textContent = note.getAttribute("data-blocked");
     delete root.dataset.firstPicture;
     tell("error", { message: "This frame may not load the simulator: sandbox needs allow-same-origin.", stopped: true });
   };

@@ -51,6 +51,8 @@ interface RaftLab {
   ask(question: Uint8Array, reply: (answer: Uint8Array) => void): void;
   act(lines: string): void;
   onNews(listener: () => void): void;
+  /** Fires `change` when the reader chooses a theme. */
+  theme(): EventTarget;
 
   // For `embed.js`, which can't import modules.
   playLines(lines: string): void;

@@ -45,6 +45,7 @@ export const reports = {
 };
 /** @type {Signal} */
 const news = new Signal();
+const theme = new EventTarget();
 
 /** The lab's program, or null while it isn't running. @type {Program | null} */
 export let program = null;
@@ -131,11 +132,11 @@ globalThis.raftLab = {
   ask: (question, reply) => program?.ask(question.slice(), inWidgets(reply)),
   act: (lines) => program?.act(lines),
   onNews: (listener) => news.listen(inWidgets(listener)),
+  theme: () => theme,
 
   playLines: (lines) => program?.playLines(lines),
   themeChanged() {
     program?.themeChanged();
-    // Charts redraw on this event.
-    document.dispatchEvent(new Event("raft-lab:theme"));
+    theme.dispatchEvent(new Event("change"));
   },
 };

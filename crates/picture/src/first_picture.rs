@@ -124,6 +124,7 @@ pub fn first_picture(of: PictureOf) -> Result<String, String> {
     let view = session.stage();
     let label = escape(&view.diagnosis.to_string());
     let loading = escape(&t!("picture-loading"));
+    let blocked = escape(&t!("first-picture-blocked"));
     let diagnosis = without_live_attributes(&render::<Diagnosis>(view.clone()));
     let picture = without_live_attributes(&render::<Picture>(view.clone()));
     let story = match of {
@@ -134,7 +135,7 @@ pub fn first_picture(of: PictureOf) -> Result<String, String> {
         "<div class=\"lab-card first-picture\">\
          <div class=\"lab-head\">{diagnosis}</div>\
          <div class=\"stage-wrap\"><div class=\"stage\" role=\"img\" aria-label=\"{label}\">{picture}</div></div>{story}\
-         <p class=\"first-picture-time\">{loading}</p></div><div class=\"lab-dock\"></div>"
+         <p class=\"first-picture-time\" data-blocked=\"{blocked}\">{loading}</p></div><div class=\"lab-dock\"></div>"
     ))
 }
 

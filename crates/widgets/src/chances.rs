@@ -9,7 +9,7 @@
 use script::Command;
 use sim::member::Micros;
 use sim::member::raft_core::{NodeId, RoleKind, Term};
-use sim::{Action, Cluster, EventKind, Setting, Settings, Switch, duration_text, span};
+use sim::{Action, Cluster, EventKind, Setting, Settings, Switch, duration_text};
 
 /// Virtual time after which a run without a leader is given up.
 const PATIENCE: u64 = 60_000_000;

@@ -1,6 +1,7 @@
 ### The picture of the cluster: nodes, links, messages and the legend.
 
 picture-loading = Loading the simulator…
+first-picture-blocked = The live cluster can’t run in this frame.
 # Stands beside the line between two groups of nodes. About nine letters fit.
 picture-partition = partition
 

@@ -104,7 +104,7 @@ describe("a scored goal", () => {
       const solve = async (lines) => {
         await until("a new cluster", async () => (await learner.lines()).length === 0);
         for (const line of lines) await learner.enter(line);
-        await appears(page.getByText(/^Stopped: election-safety broken/));
+        await appears(page.getByText(/broke the property election-safety/));
       };
       await solve(["isolate n1", "etcdctl --endpoints=n1 put a b &", "advance 4s", "heal", "advance 1s"]);
       await until("the score", async () => (await score.innerText()) === "Your best: 3 lines. It can be done in 1.");

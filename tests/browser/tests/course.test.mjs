@@ -119,13 +119,13 @@ describe("a lesson that is handed on", () => {
 
   test("says what is wrong with a link or a file", ({ lab, author }) =>
     lab.visit("open-lesson.html#lesson=cut", {}, async (page) => {
-      await page.getByText("a part of the link is missing").waitFor();
+      await page.getByText("A part of the link is missing").waitFor();
       const file = (name, text) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
       const manifest = file("lesson.toml", await author.reads("course/02-odd-or-even/lesson.toml"));
       for (const [files, said] of [
         [[manifest], "needs both lesson.toml and en.md"],
         [[manifest, file("en.md", "<form>")], "en.md:1: HTML isn't allowed"],
-        [[file("notes.txt", "Hello")], "this isn't a lesson file"],
+        [[file("notes.txt", "Hello")], "This isn’t a lesson file"],
         [[file("film.mp4", "a".repeat(2_000_001))], "larger than 2 MB"],
       ]) {
         await choose(page, files);

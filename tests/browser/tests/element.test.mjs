@@ -170,7 +170,7 @@ test("the sandbox gives the HTML of a frame with this very moment", ({ lab }) =>
     await page.getByRole("button", { name: /^n4: down/ }).waitFor();
     await page.locator("#share-host summary").click();
     await page.getByRole("button", { name: "Copy embed code" }).click();
-    await page.getByText(/^Copied: HTML that shows this moment/).waitFor();
+    await page.getByText(/^Embed code copied/).waitFor();
     const code = await page.evaluate(() => navigator.clipboard.readText());
     assert.match(code, /^<iframe src="http[^"]+embed\.html#v1\.[\w-]+" title="[^"]+" width="100%" height="480" loading="lazy"><\/iframe>$/);
     // The lab's own policy allows no frames.

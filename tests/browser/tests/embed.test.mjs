@@ -88,7 +88,7 @@ describe("the address of an embedded lab", () => {
   test("with a bad link shows a message and a new lab", ({ lab }) =>
     visit(lab, "embed.html#v2.abc", async (page) => {
       const learner = await before(page);
-      await page.getByText(/this link is of version 2/).waitFor();
+      await page.getByText(/This link uses format version 2/).waitFor();
       await learner.pause();
       const event = await learner.event();
       await learner.button("One event").click();

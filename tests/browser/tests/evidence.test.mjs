@@ -25,14 +25,14 @@ describe("causes", () => {
       await learner.type("until agreed");
       await learner.ask("etcdctl put name john");
       await learner.open("Events");
-      const commit = events(learner).getByRole("listitem").filter({ hasText: /entry 2 is committed/ }).first();
-      const why = commit.getByRole("button", { name: /^why\? entry 2/ });
+      const commit = events(learner).getByRole("listitem").filter({ hasText: /Entry 2 is committed/ }).first();
+      const why = commit.getByRole("button", { name: /^why\? Entry 2/ });
       await keyboard.press(why);
       const chain = commit.getByRole("list", { name: "Why: back to the first cause" });
       await chain.waitFor();
       assert.equal(await why.getAttribute("aria-expanded"), "true");
       const steps = await chain.getByRole("listitem").allInnerTexts();
-      const order = ["AppendAccepted", "safe on its disk", "AppendEntries", "client a asks: put name john", "where it started"];
+      const order = ["AppendAccepted", "safe on its disk", "AppendEntries", "Client a asks: put name john", "where it started"];
       let at = 0;
       for (const words of order) {
         const found = steps.findIndex((step, place) => place >= at && step.includes(words));
@@ -136,7 +136,7 @@ describe("stores and logs", () => {
       await page.keyboard.press("ArrowLeft");
       await cell.focus();
       const detail = page.locator(".log-detail");
-      await until("the entry is read", async () => /n2, entry 1,500 \(term \d+\): put k\d v\d+/.test(await detail.innerText()));
+      await until("the entry is read", async () => /n2, entry 1,500 \(term \d+\): “put k\d v\d+”/.test(await detail.innerText()));
       await page.keyboard.press("ArrowDown");
       await until("and the next one's", async () => /^n3, entry 1,500/.test(await detail.innerText()));
       await page.getByRole("table", { name: /^What n\d, the leader, knows about the others$/ }).waitFor();
@@ -162,10 +162,10 @@ describe("clients", () => {
       await learner.button("Unknown").click();
       await until("the unknown one alone", async () => (await rows()).length === 1);
       assert.match((await rows())[0], /may have succeeded, or it may still succeed later/);
-      assert.match((await rows())[0], /What really happened: not done yet: entry \d+ on n1/);
+      assert.match((await rows())[0], /What really happened: It hasn’t succeeded yet\. Entry \d+ is on n1/);
       await learner.type("heal");
       await learner.type("advance 3s");
-      await until("its fate", async () => /it succeeded: entry \d+/.test((await rows())[0]));
+      await until("its fate", async () => /It succeeded\. Entry \d+/.test((await rows())[0]));
       const jump = table.getByRole("button", { name: /the client asks put city Oslo/ });
       const event = number(/to event [\d,]+$/.exec(await jump.getAttribute("aria-label"))[0]);
       await jump.click();

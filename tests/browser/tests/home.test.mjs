@@ -22,7 +22,7 @@ describe("the home page", () => {
         const press = story.locator('button[data-kind="first"]');
         // Each button says what it does, and stands in view without scrolling.
         for (const [name, told] of [
-          [/^Crash n\d$/, /leads\. Its heartbeats/],
+          [/^Crash n\d$/, /is the leader\. Its heartbeats/],
           [/^Bring n\d back$/, /Nothing was lost/],
           ["Cut the network", /follow n\d again/],
           ["Heal the network", /^Two leaders/],

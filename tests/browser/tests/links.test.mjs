@@ -126,7 +126,7 @@ describe("a link", () => {
   test("with a long run is replayed a part at a time", ({ lab }) =>
     lab.visit(`sandbox.html${longLink()}`, {}, async (page) => {
       await page.locator(".tabs").waitFor();
-      const percent = async () => Number(/\d+/.exec(await page.getByText(/^Coming back: \d+ %$/).innerText()));
+      const percent = async () => Number(/\d+/.exec(await page.getByText(/^Restoring the session: \d+ %$/).innerText()));
       const before = await percent();
       await passes(3 * FRAME_MS);
       const gained = (await percent()) - before;

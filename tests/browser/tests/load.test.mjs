@@ -111,7 +111,7 @@ for (const [events, scope] of [[50_000, {}], [1_000_000, LONG]]) {
       assert.equal((await learner.ask("etcdctl put late work")).out, "OK");
       const end = await learner.end();
       await page.reload();
-      await page.getByText(/^Coming back: \d+ %$/).waitFor();
+      await page.getByText(/^Restoring the session: \d+ %$/).waitFor();
       await learner.prompt.fill("etcdctl get late");
       await learner.prompt.press("Enter");
       const { out } = await until("an answer", async () => (await learner.lines()).find(({ line, out }) => line === "etcdctl get late" && out));

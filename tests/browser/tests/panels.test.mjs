@@ -58,7 +58,7 @@ describe("the panel of one node", () => {
       await page.getByRole("region", { name: `n${id} from inside` }).waitFor();
       const progress = page.getByRole("table", { name: "Progress of its followers" });
       assert.equal(await progress.getByRole("row").count(), 6);
-      const meaning = page.getByText("known to be on its disk", { exact: false });
+      const meaning = page.getByText("known to be on the follower’s disk", { exact: false });
       assert.equal(await meaning.count(), 0);
       await tabTo(page, page.getByRole("checkbox", { name: "Explain" }));
       await page.keyboard.press("Space");
@@ -74,13 +74,13 @@ describe("the panel of one node", () => {
       await mouse.choose(learner, learner.node(id), "Give it a slow disk");
       await learner.gave(`set sync-latency n${id} 2500ms`);
       const label = () => learner.node(id).getAttribute("aria-label");
-      assert.match(await label(), /, slow disk$/);
+      assert.match(await label(), /Its disk is slow\.$/);
       await mouse.choose(learner, learner.node(id), "Inspect");
       const log = page.getByRole("figure", { name: "Log of the process, as etcd writes it" });
       await learner.enter("etcdctl put name john &");
       await until("it waits for its disk", async () => {
         await learner.button("One event").click();
-        return /, waits for its disk$/.test(await label());
+        return /It is waiting for its disk\.$/.test(await label());
       });
       await learner.play();
       await learner.leader((node) => node.id !== id);
@@ -200,12 +200,12 @@ describe("the settings", () => {
     sandbox(lab, {}, async (learner) => {
       const { page } = learner;
       await learner.open("Settings");
-      assert.match(await advice(learner).innerText(), /^A lost leader is typically replaced after about [\d.]+ s;/);
+      assert.match(await advice(learner).innerText(), /^A lost leader is typically replaced after about [\d.]+ s\./);
       await keyboard.write(learner, exactly(learner, "Latency"), "600ms");
       await page.keyboard.press("Enter");
       await learner.gave("set latency 600ms");
       await until("a warning", async () =>
-        /2 × 600 ms, longer than the election timeout of 1 s: .* Elections keep failing/.test(await advice(learner).innerText()),
+        /2 × 600 ms, longer than the election timeout of 1 s\. .* Elections keep failing/.test(await advice(learner).innerText()),
       );
       await keyboard.write(learner, exactly(learner, "Election timeout"), "5 s");
       await page.keyboard.press("Enter");

@@ -224,8 +224,8 @@ describe("progress as a file", () => {
     lab.visit("index.html", { ...calm, before: withKept(SOME) }, async (page) => {
       await openKept(page);
       for (const [text, why] of [
-        ["hello", /it isn’t a progress file/],
-        ["[1]", /it isn’t a progress file/],
+        ["hello", /It isn’t a progress file/],
+        ["[1]", /It isn’t a progress file/],
         [JSON.stringify({ format: "Raft Lab progress", version: 2, lessons: {} }), /newer version/],
         [" ".repeat(1024 * 1024 + 1), /too large/],
       ]) {

@@ -138,6 +138,6 @@ test("a program that never comes is not promised for ever", ({ lab }) =>
   lab.visit(PAGE, { before: (page) => page.route("**/*.wasm", () => {}) }, async (page) => {
     const state = page.locator(".first-picture-time");
     assert.equal(await state.textContent(), "Loading the simulator…");
-    await appears(state.getByText("This takes long."));
+    await appears(state.getByText("This is taking a while."));
     await state.getByRole("button", { name: "Reload?" }).waitFor();
   }));

@@ -78,7 +78,7 @@ describe("the search", () => {
   test("accepts a typing error and says so, and reports when there is no result", ({ lab }) =>
     lab.visit("index.html", calm, async (page) => {
       assert.equal((await ask(page, "quroum"))[0], "glossary.html#quorum");
-      assert.match(await status(page).innerText(), /Nothing was found for “quroum”; \d+ places for “quorum”\./);
+      assert.match(await status(page).innerText(), /Nothing was found for “quroum”\. Showing \d+ places for “quorum”\./);
       assert.deepEqual(await ask(page, "zzzzzz"), []);
       assert.match(await status(page).innerText(), /Nothing was found for “zzzzzz”\./);
       assert.equal(await field(page).getAttribute("aria-expanded"), "false");

@@ -88,7 +88,7 @@ describe("menus", () => {
       await learner.gave("clog n2 -> n1");
       assert.equal(
         await labelOf(link),
-        "Link n1 – n2. n1 to n2: 200 ms. n2 to n1: 200 ms, clogged, loses 20 %, 5 % twice",
+        "Link n1 – n2. n1 to n2: 200 ms. n2 to n1: 200 ms. It is clogged. It loses 20 % of messages. It delivers 5 % of messages twice.",
       );
       const now = learner.menu.getByRole("menuitemradio", { checked: true });
       assert.deepEqual(await now.allInnerTexts(), ["n2 → n1", "200 ms", "20 %", "5 %", "yes: messages wait"]);
@@ -179,7 +179,7 @@ describe("dividing the cluster", () => {
       const { page } = learner;
       await learner.button("Partition…").click();
       const outlook = dialogOf(learner).getByRole("status");
-      assert.match(await outlook.innerText(), /A: 2 of 5: no quorum\s*B: 3 of 5: quorum/);
+      assert.match(await outlook.innerText(), /A: 2 of 5, no quorum\s*B: 3 of 5, quorum/);
       // Down the column of group C, from n3 to n5.
       const at = async (node) => {
         const box = await cell(learner, node, "C").boundingBox();
@@ -189,7 +189,7 @@ describe("dividing the cluster", () => {
       await page.mouse.down();
       await page.mouse.move(...(await at("n4")), { steps: 4 });
       await page.mouse.up();
-      assert.match(await outlook.innerText(), /A: 2 of 5: no quorum\s*B: 1 of 5: no quorum\s*C: 2 of 5: no quorum/);
+      assert.match(await outlook.innerText(), /A: 2 of 5, no quorum\s*B: 1 of 5, no quorum\s*C: 2 of 5, no quorum/);
       await dialogOf(learner).getByRole("button", { name: "Partition", exact: true }).click();
       await learner.gave("partition n1 n2 | n5 | n3 n4");
       assert.match(await labelOf(learner.link(2, 3)), /n2 to n3: cut\. n3 to n2: cut/);

@@ -122,7 +122,7 @@ describe("time", () => {
       const says = page.locator(".parted").getByRole("status");
       assert.equal(
         await says.innerText(),
-        `Two timelines start at event ${fork.toLocaleString("en")}: this one, and another with 30 events more.`,
+        `Two timelines start at event ${fork.toLocaleString("en")}. The other one continues for 30 events.`,
       );
       await learner.type("advance 500ms");
       const second = await learner.end();

@@ -154,14 +154,14 @@ describe("widgets", () => {
       const status = found.getByRole("status");
       await found.getByRole("button", { name: "Start a cluster of 4" }).focus();
       await page.keyboard.press("Enter");
-      await until("four nodes with a leader", async () => /^4 of 4 nodes running, 3 needed: n\d leads/.test(await status.innerText()));
+      await until("four nodes with a leader", async () => /^4 of 4 nodes are running, and writes need 3\. n\d is the leader/.test(await status.innerText()));
       assert.equal(await found.locator("tr[data-here]").innerText().then((text) => text.split(/\s+/).join(" ")), "4 3 1 4 of 4");
       const here = (await learner.leader()).id;
       const [one, other] = [1, 2, 3, 4].filter((id) => id !== here);
       await found.getByRole("button", { name: `Crash n${one}` }).click();
       await until("three of four", async () => /^3 of 4/.test(await status.innerText()));
       await found.getByRole("button", { name: `Crash n${other}` }).click();
-      await until("too few", async () => (await status.innerText()) === "2 of 4 nodes running, 3 needed: too few nodes: writes fail.");
+      await until("too few", async () => (await status.innerText()) === "Writes need three nodes, and only two are running.");
       await found.getByRole("button", { name: `Restart n${other}` }).click();
       await until("enough", async () => /^3 of 4/.test(await status.innerText()));
       // A crash from another part of the page shows here, too.
@@ -199,7 +199,7 @@ describe("widgets", () => {
       await page.keyboard.press("Enter");
       assert.match(
         await found.getByRole("status").innerText(),
-        /^Lily Oliver: the table grew by 1 column, with 4 new empty cells\. Only 1 document changed\./,
+        /^The table grew by 1 column and 4 empty cells\. Only the document for Lily Oliver changed\./,
       );
       assert.match(await found.innerText(), /9 of 30 cells are empty/);
       assert.equal(await found.locator("textarea[data-touched]").count(), 1);
@@ -281,7 +281,7 @@ describe("widgets", () => {
       assert.equal(await image.getAttribute("aria-label"), await hint.innerText());
       const [empty, lines] = [await height(), await picture(found)];
       await learner.ask("etcdctl put name john");
-      await until("a mark", async () => /^1 writes/.test(await image.getAttribute("aria-label")));
+      await until("a mark", async () => /^The chart shows when 1 write /.test(await image.getAttribute("aria-label")));
       assert.equal(await hint.isVisible(), false);
       assert.equal(await height(), empty);
       assert.notEqual((await picture(found)).hash, lines.hash);
@@ -353,11 +353,11 @@ describe("charts in their panel", () => {
       const [terms, latency, writes] = TITLES;
       for (const title of [latency, writes]) assert.match(await label(title), /^No writes yet/);
       await learner.ask("etcdctl put name john");
-      await until("a write", async () => /^1 writes: /.test(await label(latency)));
-      assert.equal(await label(writes), "1 writes acknowledged, 0 failed, 0 unknown");
+      await until("a write", async () => /^The chart shows when 1 write /.test(await label(latency)));
+      assert.equal(await label(writes), "1 write acknowledged, 0 failed, 0 unknown");
       await learner.type("crash leader");
       await learner.type("until leader");
-      await until("another leader", async () => /in term 2 from/.test(await label(terms)));
+      await until("another leader", async () => /has led term 2 since/.test(await label(terms)));
       const summary = charted(page, terms).locator("summary");
       await page.getByRole("tab", { name: "Charts" }).focus();
       await tabTo(page, summary);
@@ -431,7 +431,7 @@ describe("charts in their panel", () => {
       const learner = await Learner.at(page);
       for (let times = 0; times < 2; times += 1) {
         await learner.open("Charts");
-        await until("it says so", async () => /^The charts aren’t available: /.test(await page.getByRole("tabpanel").innerText()));
+        await until("it says so", async () => /^The charts didn’t load, or they crashed. /.test(await page.getByRole("tabpanel").innerText()));
         assert.equal(await page.getByRole("tabpanel").locator("canvas").count(), 0);
         await learner.open("Keys");
       }
@@ -445,7 +445,7 @@ describe("charts in their panel", () => {
       const learner = await Learner.at(page);
       await openCharts(learner);
       await trap(page);
-      await until("it says so", async () => /^The charts aren’t available: /.test(await page.getByRole("tabpanel").innerText()));
+      await until("it says so", async () => /^The charts didn’t load, or they crashed. /.test(await page.getByRole("tabpanel").innerText()));
       assert.equal(await page.locator(".broken").count(), 0);
       await learner.open("Keys");
       await learner.ask("etcdctl put name john");
@@ -456,6 +456,6 @@ describe("charts in their panel", () => {
       await alive(page);
       await page.locator('.charts[data-state="made"]').waitFor();
       const image = charted(page, TITLES[1]).getByRole("img");
-      await until("a write", async () => /^1 writes/.test(await image.getAttribute("aria-label")));
+      await until("a write", async () => /^The chart shows when 1 write /.test(await image.getAttribute("aria-label")));
     }));
 });
