@@ -13,8 +13,8 @@ terminal-back-to-goal = Back to the goal
 # Stands before the next command of an example.
 terminal-type-label = Type:
 
-## Notes beside a line that hasn’t run yet.
+## Notes that follow a command that hasn’t run yet: “crash n1 waits for …”.
 
-terminal-line-waits = Waiting for the running command to end.
-terminal-line-stopped = The run has stopped. Press Undo to continue.
+terminal-line-waits = waits for the running command to end
+terminal-line-stopped = can’t run, because the run has stopped. Press Undo.
 terminal-more-lines = … { $count } more

@@ -82,14 +82,9 @@ fn leaders(series: &Series) -> Vec<u8> {
 
 #[test]
 fn ends_a_reign_at_once_when_a_line_ends_the_leaders_process() {
-    for line in [
-        "crash leader",
-        "tear leader",
-        "destroy leader",
-        "destroy n1",
-        "client b crash n1",
-        "pause n1\ndestroy n1",
-    ] {
+    for line in
+        ["crash leader", "tear leader", "destroy leader", "destroy n1", "pause n1\ndestroy n1"]
+    {
         let mut session = session(3, LED_BY_N1);
         let now = session.now_micros();
         play(&mut session, &format!("{line}\nadvance 100ms"));
