@@ -85,7 +85,7 @@ pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
                 <span>
                     { for inline(&text).map(piece) }
                     if let Some(goal) = because {
-                        <small>{ for inline(&goal.because).map(piece) }</small>
+                        <small data-label={t!("goal-last")}>{ for inline(&goal.because).map(piece) }</small>
                     }
                 </span>
             </button>

@@ -264,7 +264,7 @@ fn progress(leader: &LogRowView) -> Html {
         let cells = [
             progress.match_index.to_string(),
             progress.next_index.to_string(),
-            progress.state.to_owned(),
+            progress.state.message().to_string(),
             progress.in_flight.to_string(),
         ];
         html! {

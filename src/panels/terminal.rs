@@ -217,5 +217,6 @@ fn output(piece: Piece<'_>) -> Html {
         return Html::default();
     }
     let client = piece.client.map(str::to_owned);
-    html! { <div class={class} data-client={client}>{ piece.text.trim_end_matches('\n') }</div> }
+    let label = piece.client.map(|client| t!("terminal-client", client));
+    html! { <div class={class} data-client={client} data-label={label}>{ piece.text.trim_end_matches('\n') }</div> }
 }

@@ -5,6 +5,7 @@
 
 use std::f64::consts::{PI, TAU};
 
+use lab_core::explain::facts::Content;
 use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
 use picture::flight::{Place, message_unit, place};
 use picture::geometry::{Arc, Layout, Point, share};
@@ -237,7 +238,7 @@ impl Pen<'_> {
                 self.block(at, self.unit * if caption.is_empty() { 1.3 } else { 2.4 }, &caption);
             }
             FlightKind::Reply => self.disc(at, self.unit * 0.8, false),
-            FlightKind::VoteRequest if flight.name.starts_with("Pre") => {
+            FlightKind::VoteRequest if matches!(flight.content, Content::PreVote { .. }) => {
                 self.diamond(at, 1.0, false)
             }
             FlightKind::VoteRequest => self.diamond(at, 1.4, false),

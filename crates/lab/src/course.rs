@@ -119,7 +119,9 @@ impl Command {
             Command::Print { folder, out, overwrite } => {
                 let folder = find(folder)?;
                 let title = load_course(&folder).map_err(invalid)?.title;
-                let page = teachers_print(&title, &load_all(&folder).map_err(invalid)?)?;
+                let page = lessons::load_catalogue(&folder)
+                    .map_err(invalid)?
+                    .with(|| teachers_print(&title, &load_all(&folder).map_err(invalid)?))?;
                 overwrite.write(&out, PRINT, page)?;
                 writeln!(stdout, "{}: open it in a browser, and print it", out.display())?;
             }

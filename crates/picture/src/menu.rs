@@ -176,7 +176,7 @@ fn node_facts(node: &NodeView) -> Vec<String> {
             t!(
                 "node-menu-progress",
                 node = words::node(progress.node),
-                state = progress.state,
+                state = progress.state.message(),
                 matched = progress.match_index,
                 next = progress.next_index,
             )

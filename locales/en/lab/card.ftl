@@ -32,3 +32,5 @@ embed-open-in-lab-title = Open this moment in Raft Lab
 embed-story-next = Next
 embed-story-restart = Start again
 embed-task-done = Done
+# Stands before the explanation of the goal that was reached last.
+goal-last = Last goal:

@@ -18,3 +18,5 @@ terminal-type-label = Type:
 terminal-line-waits = waits for the running command to end
 terminal-line-stopped = can’t run, because the run has stopped. Press Undo.
 terminal-more-lines = … { $count } more
+# Stands before the output of another client.
+terminal-client = client { $client }

@@ -14,7 +14,7 @@ use crate::explain::narrate::Narrator;
 use crate::explain::reach::groups;
 use crate::explain::requests::{Asked, known};
 use crate::explain::view::{
-    ClientView, Condition, Disk, FlightKind, FlightView, KeyRow, LinkView, LogCell, NodeView,
+    ClientView, Condition, Disk, FlightKind, FlightView, Flow, KeyRow, LinkView, LogCell, NodeView,
     ProgressView, QuorumView, Role, Seat, StageView, StoreView, TimerView, VotesView,
 };
 use crate::explain::words::readable;
@@ -234,9 +234,9 @@ pub(crate) fn others(raft: &Raft) -> Vec<ProgressView> {
                 match_index: progress.match_index.0,
                 next_index: progress.next_index.0,
                 state: match progress.state {
-                    ProgressState::Probe { .. } => "probe",
-                    ProgressState::Replicate => "replicate",
-                    ProgressState::Snapshot { .. } => "snapshot",
+                    ProgressState::Probe { .. } => Flow::Probe,
+                    ProgressState::Replicate => Flow::Replicate,
+                    ProgressState::Snapshot { .. } => Flow::Snapshot,
                 },
                 in_flight: progress.in_flight(),
             });

@@ -224,10 +224,32 @@ pub struct ProgressView {
     pub match_index: u64,
     /// Next index to send (`nextIndex`).
     pub next_index: u64,
-    /// `probe`, `replicate` or `snapshot`.
-    pub state: &'static str,
+    /// How the leader sends it entries.
+    pub state: Flow,
     /// Appends in flight.
     pub in_flight: u32,
+}
+
+/// How a leader sends entries to a follower.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flow {
+    /// One append at a time, until it finds the last matching entry.
+    Probe,
+    /// As a stream.
+    Replicate,
+    /// As a snapshot.
+    Snapshot,
+}
+
+impl Flow {
+    /// Its name in one word.
+    pub fn message(self) -> catalogue::Message {
+        match self {
+            Flow::Probe => catalogue::msg!("inspect-progress-probe"),
+            Flow::Replicate => catalogue::msg!("inspect-progress-replicate"),
+            Flow::Snapshot => catalogue::msg!("inspect-progress-snapshot"),
+        }
+    }
 }
 
 /// One key of a store.

@@ -1,4 +1,4 @@
-//! Writes counts, lists of nodes and stored bytes as text.
+//! Writes lists of nodes and stored bytes as text.
 
 use std::fmt::Write as _;
 
@@ -43,15 +43,4 @@ pub(crate) fn readable(bytes: &Bytes, chars: usize) -> String {
 fn escape(byte: u8, text: &mut String) {
     // Writing into a string does not fail.
     let _ = write!(text, "\\x{byte:02x}");
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn uses_singular_and_plural() {
-        let counted = [in_words(1, "entry"), in_words(3, "entry"), in_words(2, "key")];
-        assert_eq!(counted, ["1 entry", "3 entries", "2 keys"]);
-    }
 }
