@@ -51,7 +51,7 @@ export async function stalls(lab, record) {
   });
   await lab.visit(`sandbox.html${longLink()}`, {}, (page) => during("link", page, () => page.waitForTimeout(2_000)));
   await lab.visit("elections.html", {}, async (page) => {
-    const start = (await come(page, "monte-carlo")).getByRole("button", { name: "Hold 10,000 elections" });
+    const start = (await come(page, "monte-carlo")).getByRole("button", { name: "Run 10,000 elections" });
     await during("elections", page, () => start.click().then(() => page.waitForTimeout(1_000)));
   });
 }

@@ -217,7 +217,7 @@ fn cells(row: &LogRowView, first: u64, focusable: Option<Place>) -> Html {
     (first..).zip(&row.cells).map(cell).collect()
 }
 
-/// The term, with a sign for conflicts or for entries that are not on the disk.
+/// The term, with a marker if the entry conflicts or is not on disk.
 fn entry_text(entry: &LogEntryView) -> String {
     let sign = match (entry.conflicts, entry.durable) {
         (true, _) => "≠",

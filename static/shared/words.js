@@ -44,7 +44,7 @@ export function t(id, args) {
  * @param {"lab" | "widgets" | "frame"} part
  */
 export const wordsAddress = (part) =>
-  /** @type {HTMLLinkElement} */ (document.querySelector(`link[rel=words][data-part=${part}]`)).href;
+  /** @type {HTMLLinkElement} */ (document.querySelector(`link[rel=words][data-words=${part}]`)).href;
 
 /**
  * Loads a part of the catalogue.

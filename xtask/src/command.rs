@@ -15,7 +15,8 @@ const REPORT_EVERY: Duration = Duration::from_secs(30);
 
 /// Cargo's options for all packages. Another selection would change the features of dependencies,
 /// and build them again.
-pub(crate) const WORKSPACE: &str = "--workspace --features xtask/pages";
+pub(crate) const WORKSPACE: &str =
+    "--workspace --features xtask/pages,raft-lab/page,raft-lab/widgets";
 
 /// The root of the checkout that cargo was called in.
 ///

@@ -281,7 +281,7 @@ impl Cluster {
         self.modified
     }
 
-    /// Hash of all events so far. It is equal on every machine for the same settings and actions.
+    /// Hash of all events so far. The same settings and actions give the same hash on any machine.
     pub fn trace_hash(&self) -> u64 {
         self.trace_hash
     }

@@ -15,7 +15,7 @@ pub(crate) fn publish(catalogue: &Catalogue, files: &mut BTreeMap<String, Vec<u8
         let (part, text) = (part.name(), catalogue.source(part).into_bytes());
         // Hosts compress `.txt`, but not a type that they don't know.
         let name = format!("words-{part}-{:016x}.txt", fingerprint(&text));
-        html += &format!("\n  <link rel=\"words\" href=\"./{name}\" data-part=\"{part}\">");
+        html += &format!("\n  <link rel=\"words\" href=\"./{name}\" data-words=\"{part}\">");
         files.insert(name, text);
     }
     html

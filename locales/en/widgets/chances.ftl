@@ -16,8 +16,8 @@ chances-latency = A message takes
 
 ## Buttons and status. $count is 10,000 unless the reader stopped early.
 
-chances-start = Hold { $count } elections
-chances-start-again = Hold { $count } more
+chances-start = Run { $count } elections
+chances-start-again = Run { $count } more
 chances-stop = Stop
 chances-replay = Replay the slowest election
 chances-progress = Elections held

@@ -87,7 +87,7 @@ deploy-retention-is-hours = `{ $member }` reads `--auto-compaction-retention={ $
 deploy-no-members = There are no members.
 deploy-one-member = With one member, the cluster is down whenever that member is down.
 deploy-two-members = With two members, a quorum needs both. This cluster fails more often than a single machine.
-deploy-many-members = More than seven members make every write slower.
+deploy-many-members = With more than seven members, every write is slower.
 deploy-even-members = An even number of members adds a machine that can fail, but no fault tolerance. Use three, five or seven.
 deploy-duplicate-name = Two members are called `{ $member }`.
 deploy-duplicate-url = `{ $member }` and `{ $other }` have the same peer URL, { $urls }.

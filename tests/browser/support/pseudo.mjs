@@ -47,7 +47,7 @@ export function recordCanvasText() {
 // Runs in the page: all text for the eye and for screen readers, except in elements that match `skipped`.
 function collectTexts(skipped) {
   const texts = [...drawnWords].map((text) => ({ text, place: "canvas" }));
-  texts.push({ text: document.title, place: "title", mayBeLesson: true });
+  texts.push(...document.title.split(": ").map((text) => ({ text, place: "title", mayBeLesson: true })));
   for (const element of document.body.querySelectorAll("*")) {
     const place = `${element.closest("[class]")?.getAttribute("class")} ${element.localName}`;
     const mayBeLesson = !element.closest("#lab, button, summary") || !!element.closest(".current-goal, details.more > summary");
@@ -55,7 +55,10 @@ function collectTexts(skipped) {
     const labels = ["aria-label", "aria-valuetext", "title", "placeholder", "alt"].map((name) => element.getAttribute(name));
     const styled = ["::before", "::after"].flatMap((part) => getComputedStyle(element, part).content.match(/"[^"]*"/g) ?? []);
     if (!element.closest(skipped)) texts.push(...own.map((text) => ({ text, place, mayBeLesson })));
-    texts.push(...[...labels, ...styled].filter(Boolean).map((text) => ({ text, place, mayBeLesson })));
+    // A tooltip may quote the command or the value that its element shows.
+    const quoted = [element.dataset.line ?? "", ...[...element.querySelectorAll(skipped)].map((it) => it.textContent)];
+    const unquote = (text) => quoted.reduce((rest, quote) => rest.replaceAll(quote, ""), text);
+    texts.push(...[...labels, ...styled].filter(Boolean).map((text) => ({ text: unquote(text), place, mayBeLesson })));
   }
   return texts;
 }
@@ -68,7 +71,7 @@ const course = letters((await readAll(path.join(root, "lessons"), /\.(md|toml)$/
 export async function englishOn(page, skipped, allowed) {
   const found = new Set();
   for (const { text, place, mayBeLesson } of await page.evaluate(collectTexts, skipped)) {
-    const parts = text.split(/[\u0400-\u04ff]+/).filter((part) => !(mayBeLesson && course.includes(letters(part))));
+    const parts = text.split(/[\u0400-\u04ff·]+/).filter((part) => !(mayBeLesson && course.includes(letters(part))));
     const words = parts.flatMap((part) => part.match(/[\w./:=-]*[a-z]{2}[\w./:=-]*/gi) ?? []).map((word) => word.replace(/[.:]+$/, ""));
     const english = words.filter((word) => !allowed.test(word));
     if (english.length > 0) found.add(`${english.join(" ")} (${place}: ${text.trim().slice(0, 80)})`);

@@ -19,7 +19,7 @@ for (const [release, files, name] of [["14a7d0e", first, "04-elections"], ["3f7e
   test(`a link from ${release} opens its moment`, ({ lab }) =>
     lab.visit(`sandbox.html${files[`${name}.link`].trim()}`, {}, async (page) => {
       await page.getByText(/Opened from a link/).waitFor();
-      assert.equal(await page.getByText(/replays it differently/).count(), 0);
+      assert.equal(await page.getByText(/replays the \w+ differently/).count(), 0);
       assert.equal(await new Learner(page).event(), Number(/# at event (\d+)/.exec(files[`${name}.session`])[1]));
     }));
 }

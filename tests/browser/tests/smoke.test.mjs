@@ -23,9 +23,9 @@ for (const name of pages) {
   test(`${name} has nothing that the policy forbids, and no unfilled placeholder`, async () => {
     const html = await source(name);
     assert.doesNotMatch(html, /\sstyle\s*=|<style|\son[a-z]+\s*=\s*["']|javascript:/i);
-    assert.doesNotMatch(html, /<!--(lesson|home|course|head)/);
+    assert.doesNotMatch(html, /<!--(lesson|home|course|head|words)|\{\{ |\{%/);
     for (const [tag] of html.matchAll(/<script[^>]*>/g)) {
-      assert.match(tag, /\ssrc=|type="application\/json"/, tag);
+      assert.match(tag, /\ssrc=|type="(application\/json|text\/plain)"/, tag);
     }
   });
 

@@ -178,7 +178,7 @@ describe("widgets", () => {
       await page.keyboard.press("ArrowRight");
       await page.keyboard.press("ArrowRight");
       assert.equal(await output(found, "Nodes"), "3 nodes");
-      await tabTo(page, found.getByRole("button", { name: "Hold 10,000 elections" }));
+      await tabTo(page, found.getByRole("button", { name: "Run 10,000 elections" }));
       await page.evaluate(() => (globalThis.pageClock.holdsTasks = true));
       await page.keyboard.press("Enter");
       const held = () => found.getByRole("progressbar").evaluate((bar) => bar.value);

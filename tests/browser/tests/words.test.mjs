@@ -12,15 +12,17 @@ import { buildPseudoSite, englishOn, recordCanvasText } from "../support/pseudo.
 import { unfold } from "../support/reader.mjs";
 import { test } from "../support/test.mjs";
 
-// Commands, files and what programs print.
-const VERBATIM = "script, style, noscript, code, kbd, samp, pre, textarea, math, .entry";
+// Commands, keys, files, what programs print, and a date, which the browser writes.
+const VERBATIM = "script, style, noscript, code, kbd, samp, pre, textarea, math, bdi, .entry, .client-asked, [data-today]";
 const NAMES = [
   /ms|min|[kMG]i?B|etcd|Raft|Lab|OK/,
   // Raft's messages, and fields of etcd.
-  /[A-Z][a-z]+([A-Z][a-z]+)+|Heartbeat|Propose|\w+_\w+/,
+  /[A-Z][a-z]+([A-Z][a-z]+)+|Heartbeat|Propose|\w+_\w+|version|(match|next|commit)Index|lastApplied/,
   // The lines below, and etcd's answers to them.
   /etcdctl|put|k\d|v\d|crash|leader|partition|set|latency|\d+ms|disable|one-vote-a-term|check-quorum|off|--[\w=-]+/,
   /context|deadline|exceeded/,
+  // Commands that the page offers, and the number of the release.
+  /loss|duplicate|clog|unclog|name|john|\d[\d.]+-[\da-f]{6}/,
 ];
 const ALLOWED = new RegExp(`^(${NAMES.map(({ source }) => source).join("|")})$`);
 
@@ -84,7 +86,7 @@ test("a made-up language leaves no English on the page", async ({ lab, author })
       await look(page, name);
     });
   }
-  assert.deepEqual([...english], []);
+  assert.ok(english.size === 0, [...english].join("\n"));
 });
 
 test("a mistake in a course's wording is reported with its line", async ({ author }) => {

@@ -52,7 +52,7 @@ const COMMANDS: [Row; 18] = [
     ("auth", Wants::NotInThisLab, "Passwords"),
 ];
 
-/// Flags before the command that take a value. They may have one dash or two.
+/// Flags that take a value and come before the command. They start with one dash or two.
 const VALUE_FLAGS: [&str; 15] = [
     "C",
     "D",

@@ -1,4 +1,4 @@
-//! Parses a homework file, as `static/work.js` writes it.
+//! Parses a homework file, as `static/book/work.js` writes it.
 
 use std::fs::File;
 use std::io::Read;

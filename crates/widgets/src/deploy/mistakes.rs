@@ -34,7 +34,7 @@ impl Mistake {
         (self.make)(units);
     }
 
-    /// Message of etcd for these flags. `…` replaces IDs.
+    /// etcd's message for these flags, with IDs replaced by `…`.
     pub fn says(&self, units: &[Unit]) -> String {
         let name = units.get(self.member).map(Unit::name);
         let mut found = check(units).into_iter().filter(|it| it.member.as_deref() == name);
