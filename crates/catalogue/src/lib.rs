@@ -26,7 +26,10 @@ pub use native::{Catalogue, CatalogueError, Part};
 #[macro_export]
 macro_rules! t {
     ($id:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {
-        $crate::text($id, &[$((stringify!($name), $crate::argument!($name $(= $value)?))),*])
+        $crate::format_call(
+            concat!($id $(, " ", stringify!($name))*),
+            &[$($crate::argument!($name $(= $value)?)),*],
+        )
     };
 }
 
@@ -35,8 +38,8 @@ macro_rules! t {
 macro_rules! msg {
     ($id:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {
         $crate::Message::new(
-            $id,
-            vec![$((stringify!($name), $crate::argument!($name $(= $value)?))),*],
+            concat!($id $(, " ", stringify!($name))*),
+            &[$($crate::argument!($name $(= $value)?)),*],
         )
     };
 }
@@ -45,10 +48,10 @@ macro_rules! msg {
 #[macro_export]
 macro_rules! argument {
     ($name:ident) => {
-        $crate::ToArg::to_arg(&$name)
+        &$name
     };
     ($name:ident = $value:expr) => {
-        $crate::ToArg::to_arg(&$value)
+        &$value
     };
 }
 
@@ -60,9 +63,17 @@ pub struct Message {
 }
 
 impl Message {
+    /// `call` is the id and the names of the arguments, with spaces between them. Passing one text
+    /// and borrowed values keeps each of the many calls in the page's program small.
     #[doc(hidden)]
-    pub fn new(id: &'static str, args: Vec<(&'static str, Arg)>) -> Message {
-        Message { id, args }
+    #[inline(never)]
+    pub fn new(call: &'static str, values: &[&dyn ToArg]) -> Message {
+        let mut names = call.split(' ');
+        let id = names.next().unwrap_or_default();
+        Message {
+            id,
+            args: names.zip(values).map(|(name, value)| (name, value.to_arg())).collect(),
+        }
     }
 
     /// The message's name in the catalogue.
@@ -135,6 +146,13 @@ impl<T: ToArg + ?Sized> ToArg for &T {
     fn to_arg(&self) -> Arg {
         (**self).to_arg()
     }
+}
+
+#[doc(hidden)]
+#[inline(never)]
+pub fn format_call(call: &'static str, values: &[&dyn ToArg]) -> String {
+    let Message { id, args } = Message::new(call, values);
+    format(id, &args)
 }
 
 /// Formats a message whose id is not known when the code is compiled. Prefer [`t!`].

@@ -54,7 +54,7 @@ fn groups(members: &[u8], open: &[(u8, u8)]) -> Vec<Vec<u8>> {
             let moved = groups.remove(one.max(other));
             if let Some(group) = groups.get_mut(one.min(other)) {
                 group.extend(moved);
-                group.sort_unstable();
+                sim::sort(group);
             }
         }
     }

@@ -50,7 +50,7 @@ enum Next {
 /// The beat for the cluster's current state. `last_line` is the last line that the reader ran.
 pub fn beat(stage: &StageView, last_line: Option<&str>) -> Beat {
     let mut leaders: Vec<&NodeView> = stage.nodes.iter().filter(|node| leads(node)).collect();
-    leaders.sort_by_key(|node| node.term);
+    sim::sort_by_key(&mut leaders, |node| node.term);
     let down = stage.nodes.iter().find(|node| node.condition == Condition::Crashed);
     let candidates = stage
         .nodes

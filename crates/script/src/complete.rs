@@ -61,7 +61,7 @@ fn commands() -> Vec<String> {
         .filter(|entry| entry.name != "#")
         .map(|entry| entry.name.to_owned())
         .collect();
-    names.sort_unstable();
+    sim::sort(&mut names);
     names
 }
 

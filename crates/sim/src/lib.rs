@@ -35,6 +35,7 @@ mod rng;
 mod settings;
 mod sharing;
 mod slots;
+mod sort;
 mod trace;
 mod units;
 
@@ -52,6 +53,7 @@ pub use member::raft_core::Chunks;
 pub use network::{Fate, Flight};
 pub use node::{Condition, Node};
 pub use settings::{Certificates, NODES_MAX, Setting, Settings, SettingsError, Switch};
+pub use sort::{sort, sort_by_key};
 pub use trace::{
     ConfigMark, EntryKind, EntryMark, Event, EventKind, MessageId, NodeState, Sent, Seq,
     SnapshotKind, SnapshotMark,

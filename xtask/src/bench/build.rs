@@ -63,17 +63,17 @@ fn wasm(name: &str, overrides: &[String]) -> Result<PathBuf> {
     run(bindgen.arg(&folder).arg(compiled))?;
     let program = folder.join("bench_bg.wasm");
     let mut optimise = command("wasm-opt");
-    optimise.env("PATH", &path).arg(format!("-O{}", wasm_opt_level()?));
+    optimise.env("PATH", &path).arg(format!("-O{}", trunk_option("data-wasm-opt")?));
+    optimise.args(trunk_option("data-wasm-opt-params")?.split(' '));
     run(optimise.arg("--output").arg(&program).arg(&program))?;
     Ok(folder)
 }
 
-/// The page's optimisation level for wasm-opt, from `index.html`.
-fn wasm_opt_level() -> Result<String> {
+/// An option of the page's program in `index.html`.
+fn trunk_option(name: &str) -> Result<String> {
     let html = fs::read_to_string(root().join("index.html"))?;
-    let level = html.split_once("data-wasm-opt=\"").and_then(|(_, rest)| rest.split_once('"'));
-    match level {
-        Some((level, _)) => Ok(level.to_owned()),
-        None => bail!("index.html names no level for wasm-opt (data-wasm-opt)"),
+    match html.split_once(&format!("{name}=\"")).and_then(|(_, rest)| rest.split_once('"')) {
+        Some((value, _)) => Ok(value.to_owned()),
+        None => bail!("index.html has no {name}"),
     }
 }

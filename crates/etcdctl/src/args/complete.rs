@@ -60,7 +60,7 @@ pub fn complete(words: &[&str], begun: &str) -> Vec<String> {
     if begun.starts_with('-') {
         let flags = flags_of(&path, GLOBAL_FLAGS);
         let mut flags: Vec<String> = flags.iter().map(|flag| format!("--{}", flag.name)).collect();
-        flags.sort_unstable();
+        sim::sort(&mut flags);
         return flags;
     }
     let specs = match path.last() {
@@ -70,6 +70,6 @@ pub fn complete(words: &[&str], begun: &str) -> Vec<String> {
         Some(_) => return Vec::new(),
     };
     let mut names: Vec<String> = specs.iter().map(|spec| name_of(&[spec])).collect();
-    names.sort_unstable();
+    sim::sort(&mut names);
     names
 }

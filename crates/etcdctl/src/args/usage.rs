@@ -74,7 +74,7 @@ fn all_commands() -> Vec<(String, String)> {
             }
         }
     }
-    found.sort_unstable();
+    sim::sort(&mut found);
     found
 }
 
@@ -85,7 +85,7 @@ fn rows(rows: Vec<(String, String)>) -> String {
 
 pub(super) fn flag_rows<'a>(flags: impl Iterator<Item = &'a Flag>) -> String {
     let mut flags: Vec<&Flag> = flags.collect();
-    flags.sort_unstable_by_key(|flag| flag.name);
+    sim::sort_by_key(&mut flags, |flag| flag.name);
     let rows: Vec<(String, &str)> = flags
         .into_iter()
         .map(|flag| {

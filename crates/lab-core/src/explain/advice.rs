@@ -228,7 +228,7 @@ pub(crate) fn advise(cluster: &Cluster) -> Vec<Advice> {
         advice.extend(found.into_iter().flatten());
     }
     advice.extend(slow_writes(&facts));
-    advice.sort_by_key(|advice| Reverse(advice.level()));
+    sim::sort_by_key(&mut advice, |advice| Reverse(advice.level()));
     advice
 }
 

@@ -197,7 +197,7 @@ fn believes_to_lead(cluster: &Cluster) -> Vec<NodeId> {
             && node.member().is_some_and(|member| member.raft().role_kind() == RoleKind::Leader)
     };
     let mut leaders: Vec<NodeId> = cluster.nodes().filter(leads).map(sim::Node::id).collect();
-    leaders.sort_by_key(|node| term_of(cluster, *node));
+    sim::sort_by_key(&mut leaders, |node| term_of(cluster, *node));
     leaders
 }
 

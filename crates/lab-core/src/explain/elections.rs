@@ -162,7 +162,7 @@ pub(crate) fn round_trip(cluster: &Cluster, node: NodeId) -> Option<u64> {
         |other: NodeId| cluster.link(node, other).latency.0 + cluster.link(other, node).latency.0;
     let others = reaches(cluster, node).into_iter().filter(|other| *other != node);
     let mut trips: Vec<u64> = others.map(there_and_back).collect();
-    trips.sort_unstable();
+    sim::sort(&mut trips);
     trips.get(needed(cluster).checked_sub(2)?).copied()
 }
 

@@ -358,7 +358,7 @@ fn others(cluster: &Cluster, node: NodeId) -> impl Iterator<Item = NodeId> {
 fn configuration(config: &ConfigMark) -> String {
     let names = |nodes: &[NodeId]| {
         let mut ids: Vec<u64> = nodes.iter().map(|node| MemberId::of(*node).0).collect();
-        ids.sort_unstable();
+        sim::sort(&mut ids);
         ids.iter().map(|id| format!("{id:x}")).collect::<Vec<_>>().join(" ")
     };
     let mut text = format!("voters=({})", names(&config.voters));

@@ -63,7 +63,7 @@ pub(crate) fn groups(cluster: &Cluster) -> Vec<Vec<u8>> {
             });
             next += 1;
         }
-        group.sort_unstable();
+        sim::sort(&mut group);
         groups.push(group.into_iter().map(|node| node.0).collect());
     }
     if groups.len() > 1 { groups } else { Vec::new() }

@@ -307,7 +307,7 @@ fn links(cluster: &Cluster) -> Vec<LinkView> {
 /// Messages in flight, in the order in which they were sent.
 pub(crate) fn flights(cluster: &Cluster) -> Vec<FlightView> {
     let mut flights: Vec<FlightView> = cluster.flights().map(flight).collect();
-    flights.sort_by_key(|flight| flight.id);
+    sim::sort_by_key(&mut flights, |flight| flight.id);
     flights
 }
 

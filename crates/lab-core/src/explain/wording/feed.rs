@@ -11,7 +11,7 @@ impl Fact {
     pub(super) fn message(&self) -> Message {
         match *self {
             Fact::LineRan { ref line } | Fact::LineEndedProcess { ref line } => {
-                msg!("feed-line", line = **line)
+                msg!("feed-line", line = &**line)
             }
             Fact::Removed { node } => msg!("feed-removed", node = name(node)),
             Fact::StartedPreVote { node } => msg!("feed-pre-vote", node = name(node)),
@@ -42,16 +42,16 @@ impl Fact {
             }
             Fact::MembersChanged(ref changed) => members(changed),
             Fact::Asked { ref client, ref request } => {
-                msg!("feed-asked", client = **client, request = **request)
+                msg!("feed-asked", client = &**client, request = &**request)
             }
             Fact::Answered { ref client, node } => {
-                msg!("feed-answered", client = **client, node = name(node))
+                msg!("feed-answered", client = &**client, node = name(node))
             }
             Fact::Failed { ref client, ref error } => {
-                msg!("feed-failed", client = **client, error = **error)
+                msg!("feed-failed", client = &**client, error = &**error)
             }
             Fact::OutcomeUnknown { ref client, ref error } => {
-                msg!("feed-unknown", client = **client, error = **error)
+                msg!("feed-unknown", client = &**client, error = &**error)
             }
             Fact::Violated(ref violation) => violation.message(),
         }
