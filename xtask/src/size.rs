@@ -10,7 +10,7 @@ use crate::tools;
 
 /// Maximum size of the lesson's program with brotli, in bytes. Every 20 kB keep a phone on slow 4G
 /// waiting 0.1 s longer.
-pub(crate) const CAP_BYTES: u64 = 600_000;
+pub(crate) const CAP_BYTES: u64 = 580_000;
 
 /// Node script that prints a file's size after compression with brotli at quality 11.
 const BROTLI: &str = "const zlib = require('node:zlib');

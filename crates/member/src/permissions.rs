@@ -72,7 +72,7 @@ impl Users {
             .filter(|it| it.access == access || it.access == Access::ReadWrite)
             .map(|it| Span::new(&it.key, Some(&it.range_end)))
             .collect();
-        spans.sort_by(|one, other| one.first.cmp(&other.first));
+        crate::sort_by_key(&mut spans, |span| span.first.clone());
         // Up to where all is covered.
         let mut covered = wanted.first.clone();
         for span in spans {

@@ -203,7 +203,7 @@ impl Layout {
         let (a, b) = (self.node(from), self.node(to));
         let length = a.distance(b).max(1.0);
         let (dx, dy) = ((b.x - a.x) / length, (b.y - a.y) / length);
-        let bow = (length * 0.045).clamp(self.radius * 0.24, self.radius * 0.5);
+        let bow = within(length * 0.045, self.radius * 0.24, self.radius * 0.5);
         let middle = a.toward(b, 0.5);
         let bend = Point { x: middle.x - dy * bow * 2.0, y: middle.y + dx * bow * 2.0 };
         let rim = self.radius * 1.28;
@@ -271,9 +271,9 @@ impl Layout {
 
     fn clamp(&self, point: Point) -> Point {
         Point {
-            x: point.x.clamp(4.0, self.size.width - 4.0),
+            x: within(point.x, 4.0, self.size.width - 4.0),
             // Leaves room for the legend at the top.
-            y: point.y.clamp(30.0, self.size.height - 4.0),
+            y: within(point.y, 30.0, self.size.height - 4.0),
         }
     }
 
@@ -380,6 +380,12 @@ impl Rect {
             || other.y >= self.y + self.height;
         !apart
     }
+}
+
+/// Limits a value to a range that isn't constant. `f64::clamp` would panic on an empty range, and
+/// its message would add the code that prints floats to the page's program.
+fn within(value: f64, min: f64, max: f64) -> f64 {
+    value.min(max).max(min)
 }
 
 /// The part of a time span that has passed at `now`: 0 before `start`, 1 after `end`.

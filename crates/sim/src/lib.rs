@@ -35,7 +35,6 @@ mod rng;
 mod settings;
 mod sharing;
 mod slots;
-mod sort;
 mod trace;
 mod units;
 
@@ -50,10 +49,10 @@ pub use disk::Disk;
 pub use link::{Link, LinkChange};
 pub use member;
 pub use member::raft_core::Chunks;
+pub use member::{sort, sort_by_key};
 pub use network::{Fate, Flight};
 pub use node::{Condition, Node};
 pub use settings::{Certificates, NODES_MAX, Setting, Settings, SettingsError, Switch};
-pub use sort::{sort, sort_by_key};
 pub use trace::{
     ConfigMark, EntryKind, EntryMark, Event, EventKind, MessageId, NodeState, Sent, Seq,
     SnapshotKind, SnapshotMark,

@@ -205,7 +205,7 @@ impl Network {
             event.dropped.push(flight.id);
             self.report(queue, event, &flight.message, Delivery::Failed);
         }
-        event.dropped.sort_unstable();
+        crate::sort(&mut event.dropped);
     }
 
     /// Tells the sender of a snapshot a little later whether it was delivered. A snapshot has its
