@@ -11,6 +11,7 @@ mod sharing;
 mod sight;
 mod stage_state;
 mod view;
+mod view_choice;
 mod warnings;
 
 use catalogue::t;
@@ -24,9 +25,10 @@ use self::action::Action;
 use self::autosave::Autosave;
 use self::bridge::Bridge;
 use self::goals::Goals;
-use self::layout::{PageLayout, WIDE};
+use self::layout::{PageLayout, TALL, WIDE};
 use self::sight::{Part, Sight};
 use self::stage_state::StageState;
+use self::view_choice::ViewChoice;
 use crate::page::notice::{Notice, NoticeKind};
 use crate::page::share::Share;
 use crate::page::{Handover, NoSession, Scene};
@@ -68,8 +70,8 @@ pub(crate) enum Msg {
     Build,
     /// The stage has a new size.
     Resized(Size),
-    /// The window crossed the [`WIDE`] limit.
-    WidthChanged,
+    /// The window crossed the [`WIDE`] or [`TALL`] limit.
+    RoomChanged,
     /// A part of the lab was scrolled into or out of view.
     InSight(Part, bool),
     /// The browser tab was shown or hidden.
@@ -108,6 +110,15 @@ impl Msg {
             _ => false,
         }
     }
+
+    /// Whether the reader begins the next thing to try.
+    fn starts_something(&self) -> bool {
+        use Action::{PlaySolution, Reset, Run, Submit, Typing};
+        matches!(
+            self,
+            Msg::Action(Run(_) | Submit(_) | Typing(true) | Reset | PlaySolution) | Msg::Example(_)
+        )
+    }
 }
 
 /// How much of the lab is rendered. Each part comes in a task of its own, so that a phone can scroll
@@ -129,6 +140,7 @@ pub(crate) struct App {
     built: Built,
     layout: PageLayout,
     stage: StageState,
+    views: ViewChoice,
     sight: Sight,
     goals: Goals,
     autosave: Autosave,
@@ -170,12 +182,16 @@ fn listen(ctx: &Context<App>) -> Vec<Listener> {
     let link = ctx.link();
     host::listen(link.callback(|request: Request| Msg::from(request)));
     let (shown, leaving) = (link.callback(Msg::TabShown), link.callback(|()| Msg::Leaving));
-    let width_changed = link.callback(|()| Msg::WidthChanged);
+    let room_changed = |query| {
+        let changed = link.callback(|()| Msg::RoomChanged);
+        Listener::media(query, move || changed.emit(()))
+    };
     let theme_changed = link.callback(|()| Msg::ThemeChanged);
     let listeners = [
         Listener::tab_shown(move |is_shown| shown.emit(is_shown)),
         Listener::leaving(move || leaving.emit(())),
-        Listener::media(WIDE, move || width_changed.emit(())),
+        room_changed(WIDE),
+        room_changed(TALL),
         Listener::media("(prefers-color-scheme: dark)", move || theme_changed.emit(())),
     ];
     listeners.into_iter().flatten().collect()
@@ -220,6 +236,7 @@ impl Component for App {
         let link = ctx.link();
         let in_sight = link.callback(|(part, is_in_sight)| Msg::InSight(part, is_in_sight));
         let mut app = App {
+            views: ViewChoice::new(scene, controller.as_ref().ok()),
             controller,
             built: Built::Picture,
             layout: PageLayout::new(scene),
@@ -249,7 +266,7 @@ impl Component for App {
                 Err(NoSession::Closed) => {}
             }
         }
-        app.follow_tab();
+        app.follow_choices();
         app
     }
 
@@ -258,8 +275,13 @@ impl Component for App {
             self.notice.take_if(|notice| notice.kind == NoticeKind::UntilReaderActs);
             self.autosave.note_change();
         }
+        if let Ok(controller) = &self.controller
+            && (msg.starts_something() || controller.caption().is_some())
+        {
+            self.views.follow_goal(&ctx.props().scene, controller);
+        }
         let mut renders = self.handle(ctx, msg);
-        self.follow_tab();
+        renders |= self.follow_choices();
         if let Ok(controller) = &mut self.controller {
             if let Some(loaded) = controller.take_loaded() {
                 // An embedded lab has no room for a notice that everything is fine.
@@ -321,8 +343,6 @@ impl App {
     /// Handles a message. Returns whether components must be rendered.
     fn handle(&mut self, ctx: &Context<App>, msg: Msg) -> bool {
         let Ok(controller) = &mut self.controller else { return false };
-        self.layout.was_used |=
-            matches!(msg, Msg::Action(_) | Msg::Stage(_) | Msg::Example(_) | Msg::Share(_));
         match msg {
             Msg::Frame(elapsed_ms) => {
                 if controller.mind_memory(platform::memory_bytes()) {
@@ -348,7 +368,7 @@ impl App {
                 }
             }
             Msg::Resized(size) => return self.stage.resize(size),
-            Msg::WidthChanged => self.layout.wide = dom::matches(WIDE),
+            Msg::RoomChanged => self.layout.measure(&ctx.props().scene),
             Msg::InSight(part, is_in_sight) => self.sight.set(part, is_in_sight),
             Msg::TabShown(is_shown) => {
                 self.sight.is_tab_shown = is_shown;
@@ -409,6 +429,7 @@ impl App {
                 let tab = self.layout.shown_tab().unwrap_or(Tab::Tools);
                 dom::soon(move || dom::focus(&tab.button_id()));
             }
+            Action::ShowView(view) => self.views.choose(&ctx.props().scene, view),
             Action::OpenTab(tab) => self.layout.open = tab,
             Action::InspectNode(node) => {
                 let options = PanelOptions { node, ..controller.panels.options };
@@ -435,11 +456,13 @@ impl App {
         }
     }
 
-    /// Tells the controller which panel is open, so that it reads the panel's data.
-    fn follow_tab(&mut self) {
-        if let Ok(controller) = &mut self.controller {
-            controller.open_panel(self.layout.shown_tab());
-        }
+    /// Has the controller read the data of the open panel and of the view, and draws the view.
+    /// Returns whether the picture has changed.
+    fn follow_choices(&mut self) -> bool {
+        let Ok(controller) = &mut self.controller else { return false };
+        controller.open_panel(self.layout.shown_tab());
+        controller.show_view(self.views.shown);
+        self.stage.redraw(controller)
     }
 
     /// Starts or stops the frame loop. It waits until the whole lab is rendered.

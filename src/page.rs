@@ -9,6 +9,7 @@ pub(crate) mod share;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use lab_core::explain::subjects::View;
 use lab_core::lesson::{GoalData, GoalKind, LessonData, LessonLink, Release};
 use lab_core::link::{LinkError, Shared};
 use lab_core::session::{Opening, Session, Setup};
@@ -30,7 +31,7 @@ pub(crate) enum Scene {
     /// A lesson.
     Lesson(Lesson),
     /// The lab embedded in another page.
-    Embed(EmbedOptions),
+    Embed(Rc<EmbedOptions>),
 }
 
 /// A lesson, cheap to clone. It is compared by pointer.
@@ -57,7 +58,7 @@ impl Scene {
         let lesson = || lesson(&Json::parse(prose::text("lesson")?.trim())?);
         match prose::page_kind().as_deref() {
             Some("sandbox") => Scene::Sandbox,
-            Some("embed") => Scene::Embed(EmbedOptions::read()),
+            Some("embed") => Scene::Embed(Rc::new(EmbedOptions::read())),
             Some("lesson") => lesson().map_or(Scene::Home, Scene::Lesson),
             Some(_) | None => Scene::Home,
         }
@@ -181,6 +182,7 @@ fn lesson(json: &Json) -> Option<Lesson> {
         predictions: Vec::new(),
         solution: json.texts("solution"),
         panels: json.texts("panels"),
+        view: View::named(&text(json, "view")).unwrap_or_default(),
         simple: json.flag("simple"),
         covered: json.flag("covered"),
         scored: json.flag("scored"),
@@ -198,6 +200,7 @@ fn goal(json: &Json) -> GoalData {
         kind: if text(json, "kind") == "keep" { GoalKind::Keep } else { GoalKind::Reach },
         predicate: text(json, "predicate"),
         start: text(json, "start"),
+        view: View::named(&text(json, "view")),
         hints: json.texts("hints"),
         because: text(json, "because"),
     }

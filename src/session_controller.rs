@@ -13,6 +13,7 @@ pub(crate) mod solution;
 use std::rc::Rc;
 
 use lab_core::clock::{Clock, Driver, EVENTS_PER_CHECK};
+use lab_core::explain::subjects::{Subject, View};
 use lab_core::explain::view::{GoalView, StageView};
 use lab_core::link::{LinkError, Shared, Source};
 use lab_core::session::{Issued, Pasting, Progress, Session};
@@ -60,9 +61,12 @@ pub(crate) struct Loaded {
 pub(crate) struct SessionController {
     session: Session,
     pub(crate) clock: Clock,
-    /// The cluster at this moment, without the keys of the nodes.
+    /// The cluster at this moment.
     pub(crate) stage: Rc<StageView>,
     pub(crate) panels: PanelData,
+    /// The view of the picture, and its data at the moment of the panels.
+    view: View,
+    subject: Subject,
     pub(crate) timeline: TimelineData,
     pub(crate) goals: Vec<GoalView>,
     /// Set when the reader pauses time or jumps in it. Until they run a line or press Play, time
@@ -73,7 +77,7 @@ pub(crate) struct SessionController {
     panels_are_behind: bool,
     save_due_ms: f64,
     save_wanted: bool,
-    /// The diagnosis for screen readers.
+    /// The caption for screen readers.
     pub(crate) announcement: String,
     announce_due_ms: f64,
     playback: Playback,
@@ -116,7 +120,9 @@ impl SessionController {
             panels,
             session,
             held: !playing,
-            announcement: stage.diagnosis.to_string(),
+            view: View::Cluster,
+            subject: Subject::Cluster,
+            announcement: String::new(),
             stage,
             panels_due_ms: 0.0,
             panels_are_behind: false,
@@ -232,7 +238,7 @@ impl SessionController {
         if nothing_happened && !(self.panels_are_behind && panels_are_due) {
             return Redraw::Canvas;
         }
-        self.stage = Rc::new(self.session.views().picture());
+        self.stage = Rc::new(self.session.stage());
         self.panels_are_behind = !panels_are_due;
         if panels_are_due {
             self.refresh_panels();
@@ -453,7 +459,7 @@ impl SessionController {
     }
 
     fn refresh(&mut self) {
-        self.stage = Rc::new(self.session.views().picture());
+        self.stage = Rc::new(self.session.stage());
         self.refresh_panels();
         self.save_wanted = true;
     }

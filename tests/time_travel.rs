@@ -176,8 +176,8 @@ fn values_too_large_or_strange_are_only_text() {
         assert_eq!(entry.exit, Some(exit), "{}", entry.stderr);
         assert!(entry.stderr.starts_with(stderr), "{}", entry.stderr);
     }
-    let stage = session.stage();
-    assert!(stage.nodes.iter().any(|n| n.keys.iter().any(|k| k.key.starts_with("<img"))));
+    let store = session.views().store(None).expect("a running node");
+    assert!(store.keys.iter().any(|row| row.key.starts_with("<img")));
 }
 
 /// Proves: a line of somebody at the controls does not wait for an etcdctl that hangs, and is undone

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lab_core::explain::subjects::View;
 use lab_core::explain::view::FeedItem;
 use yew::prelude::*;
 
@@ -47,8 +48,10 @@ pub(crate) enum Action {
     PlaySolution,
     /// Go back to the start of the line that is played, or to the one before.
     PlayLineAgain,
-    /// Show all panels and tools, also those that the lesson does not need.
+    /// Show all panels, also those that the lesson does not need.
     ShowAll,
+    /// Draw the cluster in another view.
+    ShowView(View),
     /// Open the panel behind a tab, or close the open one.
     OpenTab(Option<Tab>),
     /// Open the Node panel for a node.
@@ -99,6 +102,7 @@ impl Action {
             Action::Complete(..)
             | Action::Typing(_)
             | Action::ShowAll
+            | Action::ShowView(_)
             | Action::OpenTab(_)
             | Action::InspectNode(_)
             | Action::SetPanelOptions(_)

@@ -3,7 +3,6 @@
 use super::App;
 use super::own_cluster::IfOpen;
 use crate::page::Scene;
-use crate::panels::Tab;
 use crate::platform::dom;
 use crate::platform::host::Example;
 
@@ -20,9 +19,7 @@ impl App {
             Example::RestartCase(goal) => self.open_own_cluster(scene, &goal, IfOpen::Restart),
             Example::Type(lines) => {
                 controller.start_example(&lines);
-                if !self.layout.wide {
-                    self.layout.open = Some(Tab::Terminal);
-                }
+                self.layout.show_terminal();
                 // The terminal must be rendered first.
                 dom::soon(|| dom::focus("terminal-line"));
             }

@@ -7,7 +7,6 @@ use yew::prelude::*;
 use super::App;
 use crate::page::notice::Notice;
 use crate::page::{Lesson, Scene};
-use crate::panels::Tab;
 use crate::session_controller::SessionController;
 
 /// What to do if the goal's cluster is already open.
@@ -23,8 +22,8 @@ impl App {
         let Ok(old) = &self.controller else { return };
         let Some(lesson) = scene.lesson() else { return };
         let Some(goal) = lesson.goals.iter().find(|goal| goal.id == id) else { return };
-        if !self.layout.wide && lesson.covered {
-            self.layout.open = Some(Tab::Terminal);
+        if lesson.covered {
+            self.layout.show_terminal();
         }
         if if_open == IfOpen::Continue && old.case.as_deref() == Some(id) {
             return;
@@ -35,6 +34,7 @@ impl App {
         controller.clock.speed = old.clock.speed;
         controller.case = Some(id.to_owned());
         controller.hide_setup();
+        self.views.follow_goal(scene, &controller);
         self.controller = Ok(controller);
         self.notice = lesson.scored.then(Notice::time_paused);
         self.stage.menu = None;

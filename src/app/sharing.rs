@@ -2,6 +2,7 @@
 
 use catalogue::t;
 use lab_core::clock;
+use lab_core::explain::subjects::View;
 use lab_core::link::{LinkError, Shared, Source};
 use lab_core::session::Session;
 use yew::prelude::*;
@@ -24,7 +25,11 @@ impl App {
             let panel = self.layout.open.map_or("none", Tab::id);
             let case =
                 controller.case.as_ref().map_or_else(String::new, |id| format!(" case={id}"));
-            format!("panel={panel} speed={}{case}", controller.clock.speed_name())
+            let view = match self.views.shown {
+                view if view == View::Cluster && view == self.views.suggested => String::new(),
+                view => format!(" view={}", view.id()),
+            };
+            format!("panel={panel} speed={}{case}{view}", controller.clock.speed_name())
         };
         self.notice = match share {
             Share::Export(export) => {
@@ -117,11 +122,13 @@ impl App {
         let opened = shared.and_then(|shared| {
             let panel = shared.shows("panel").map(Tab::from_id);
             let speed = shared.shows("speed").and_then(clock::speed_named);
-            controller.load(source, shared).map(|()| (panel, speed))
+            let view = shared.shows("view").and_then(View::named);
+            controller.load(source, shared).map(|()| (panel, speed, view))
         });
         let is_opened = opened.is_ok();
         match opened {
-            Ok((panel, speed)) => {
+            Ok((panel, speed, view)) => {
+                self.views.shown = view.unwrap_or(self.views.suggested);
                 self.layout.open = panel.unwrap_or(self.layout.open);
                 controller.clock.speed = speed.unwrap_or(controller.clock.speed);
             }
@@ -135,6 +142,9 @@ impl App {
     pub(super) fn apply_options(&mut self, options: &EmbedOptions) {
         if let Some(panel) = &options.panel {
             self.layout.open = Tab::from_id(panel);
+        }
+        if let Some(view) = options.view {
+            self.views.shown = view;
         }
         if let (Ok(controller), Some(speed)) = (&mut self.controller, &options.speed) {
             controller.clock.speed = clock::speed_named(speed).unwrap_or(controller.clock.speed);

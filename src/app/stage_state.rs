@@ -1,8 +1,11 @@
-//! The state of the stage that isn't part of the session: its size, menu, selection and canvas.
+//! The state of the stage that isn't part of the session: its size, drawing, menu and canvas.
 
-use picture::geometry::{Layout, Size};
+use std::rc::Rc;
+
+use lab_core::explain::view::StageView;
+use picture::geometry::Size;
 use picture::menu::Target;
-use picture::{StageAction, cut, flight};
+use picture::{Drawing, StageAction, cut, flight};
 use yew::prelude::*;
 
 use crate::platform::dom;
@@ -24,7 +27,11 @@ pub(super) struct OpenMenu {
 /// The stage's size, menu, selection and canvas.
 pub(super) struct StageState {
     pub(super) painter: Painter,
-    pub(super) size: Size,
+    size: Size,
+    /// The picture at this size; `None` until it is drawn.
+    pub(super) drawing: Option<Rc<Drawing>>,
+    /// The cluster that was drawn.
+    drawn: Option<Rc<StageView>>,
     pub(super) menu: Option<OpenMenu>,
     /// The message selected by keyboard.
     pub(super) selected_flight: Option<u64>,
@@ -42,6 +49,8 @@ impl StageState {
         StageState {
             painter: Painter::default(),
             size: size.unwrap_or(INITIAL_SIZE),
+            drawing: None,
+            drawn: None,
             menu: None,
             selected_flight: None,
             host: NodeRef::default(),
@@ -67,16 +76,28 @@ impl StageState {
         let changed = self.size != size && size.width > 0.0 && size.height > 0.0;
         if changed {
             self.painter.forget();
-            self.size = size;
+            (self.size, self.drawn) = (size, None);
         }
         changed
     }
 
+    /// Lays the picture out again if its data or size has changed, and returns whether it did.
+    pub(super) fn redraw(&mut self, controller: &mut SessionController) -> bool {
+        let (stage, subject) = controller.to_draw();
+        let is_new = self.drawn.as_ref().is_none_or(|drawn| !Rc::ptr_eq(drawn, stage));
+        if is_new {
+            self.drawing = Some(Rc::new(picture::draw(stage, subject, self.size)));
+            self.drawn = Some(stage.clone());
+        }
+        let caption = self.drawing.as_ref().map_or("", |drawing| &drawing.caption.text);
+        controller.announce(caption) || is_new
+    }
+
     /// Draws the messages in flight.
     pub(super) fn paint(&mut self, controller: &SessionController) {
+        let Some(drawing) = &self.drawing else { return };
         let (stage, now) = (&controller.stage, controller.clock.now);
-        let layout = Layout::of(stage, self.size);
-        self.painter.draw(&self.canvas, &layout, stage, now, self.selected_flight);
+        self.painter.draw(&self.canvas, &drawing.layout, stage, now, self.selected_flight);
     }
 
     /// Whether the last line of the session is a cut that the reader drew.
@@ -96,7 +117,7 @@ impl StageState {
     /// Handles a click, a key or a drawn cut.
     pub(super) fn act(&mut self, controller: &mut SessionController, action: StageAction) {
         let (stage, now) = (&controller.stage, controller.clock.now);
-        let layout = Layout::of(stage, self.size);
+        let Some(layout) = self.drawing.as_ref().map(|drawing| drawing.layout) else { return };
         let (target, at) = match action {
             StageAction::Cut(from, to) => {
                 let Some(lines) = cut::lines(&layout, stage, from, to) else { return };
@@ -130,7 +151,7 @@ impl StageState {
                 return;
             }
         };
-        let reach = if matches!(target, Target::Node(_)) { layout.radius * 1.4 } else { 12.0 };
+        let reach = if matches!(target, Target::Node(_)) { layout.radius * 1.25 } else { 12.0 };
         self.menu = Some(OpenMenu { target, anchor: Anchor { at, reach } });
     }
 }

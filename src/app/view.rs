@@ -2,6 +2,7 @@
 
 use catalogue::t;
 use lab_core::explain::roster::Roster;
+use lab_core::explain::subjects::View;
 use yew::prelude::*;
 
 use super::own_cluster::{cover, is_covered};
@@ -15,14 +16,16 @@ use crate::page::lesson::{CurrentGoal, portal};
 use crate::page::{Lesson, Scene};
 use crate::page::{embed, notice, share};
 use crate::panels::splitter::{Split, Splitter};
-use crate::panels::{Panels, Tab};
+use crate::panels::{Panels, Room, Tab};
 use crate::platform::{dom, host};
 use crate::session_controller::SessionController;
 use crate::stage::Stage;
+use crate::stage::head::StageControls;
 use crate::stage::popup::Popup;
-use crate::tools::{Tools, ToolsState};
-use crate::transport::{TimeState, Transport};
+use crate::tools::{self, Tools, ToolsState};
+use crate::transport::{self, TimeControls, TimeState, Transport};
 use picture::icon::{self, filled_icon, icon};
+use picture::layout::Detail;
 use picture::menu::menu;
 use picture::story::{Story, StoryAction};
 use picture::{status, story};
@@ -33,31 +36,41 @@ impl App {
             return self.poster(ctx, controller);
         }
         let lesson = ctx.props().scene.lesson().filter(|_| !self.layout.shows_all);
-        let simple = lesson.is_some_and(|lesson| lesson.simple);
-        let tools = tools_state(controller, simple);
+        let in_bar = time_controls(ctx.props().scene.lesson());
+        let tools = ToolsState {
+            has_history: self.layout.has_tool_bar || !self.layout.is_wide(),
+            time: TimeControls { steps: !in_bar.steps, speed: !in_bar.speed },
+            ..tools_state(controller)
+        };
+        let is_game = ctx.props().scene.lesson().is_some_and(|lesson| lesson.scored);
         let covered = is_covered(ctx.props().scene.lesson(), controller);
         html! {
             <>
                 if covered {
                     { self.covered_card(controller) }
                 } else {
-                    { self.card(ctx, controller, &tools, simple) }
+                    { self.card(ctx, controller, &tools, in_bar) }
                 }
-                if self.layout.wide {
+                if self.layout.is_wide() {
                     <Splitter split={Split::Panels} />
                 }
-                <div ref={self.sight.node(Part::Dock)} class="lab-dock">
+                <div ref={self.sight.node(Part::Dock)} class="lab-dock" data-game={is_game.then_some("")}>
+                    // Here they take their room from the panels, and not from the picture.
+                    if ctx.props().scene.embed_options().is_none() {
+                        { self.banners(controller, covered) }
+                    }
                     // Together with the panels: it would move when they come.
                     if let Some(lesson) = ctx.props().scene.lesson()
                         && self.built == Built::All
-                        && !self.layout.wide
+                        && !self.layout.is_wide()
                     {
                         { self.current_goal(lesson, controller) }
                     }
                     if self.built == Built::All {
                         <Panels
                             data={controller.panels.clone()}
-                            wide={self.layout.wide}
+                            room={self.layout.room}
+                            tabs={self.layout.tabs()}
                             needed={lesson.and_then(|lesson| Tab::needed(&lesson.panels))}
                             busy={controller.is_busy()}
                             reads_input={controller.reads_input()}
@@ -79,7 +92,7 @@ impl App {
                 lesson={lesson.clone()}
                 goals={controller.goals.clone()}
                 case={controller.case.clone()}
-                covered={!self.layout.wide && self.layout.open.is_some()}
+                covered={self.layout.room == Room::Narrow && self.layout.open.is_some()}
             />
         }
     }
@@ -91,11 +104,11 @@ impl App {
             <>
                 <div ref={self.sight.node(Part::Card)} class="lab-card">
                     <div class="lab-head">
-                        { diagnosis(controller) }
+                        { self.caption(controller) }
+                        <StageControls view={None::<View>} on_action={&callbacks.action} />
                     </div>
-                    { notice::region(self.notice.as_ref(), &callbacks.share) }
-                    { warnings(stage, &callbacks.action) }
                     { self.stage(controller) }
+                    { self.banners(controller, false) }
                     <Story
                         beat={story::beat(stage, controller.undo_line())}
                         playing={controller.is_running()}
@@ -106,7 +119,7 @@ impl App {
                             StoryAction::Reset => Action::Reset,
                         })}
                     />
-                    { self.transport(controller, true) }
+                    { self.transport(controller, TimeControls::default(), Html::default()) }
                 </div>
                 { self.outside(ctx, controller) }
             </>
@@ -119,30 +132,28 @@ impl App {
         ctx: &Context<App>,
         controller: &SessionController,
         tools: &ToolsState,
-        simple: bool,
+        in_bar: TimeControls,
     ) -> Html {
-        let (stage, callbacks) = (&controller.stage, &self.callbacks);
-        // On a phone the card is small unless the reader uses it: the large one covers the title.
-        let is_used = self.stage.menu.is_some()
-            || self.layout.open.is_some()
-            || (self.layout.was_used && !controller.is_running())
-            || controller.caption().is_some();
-        let is_game = ctx.props().scene.lesson().is_some_and(|lesson| lesson.scored);
+        let callbacks = &self.callbacks;
+        let history = if tools.has_history {
+            Html::default()
+        } else {
+            tools::history(tools, &callbacks.action)
+        };
         let fold_name =
             if self.layout.folded { t!("card-show-diagram") } else { t!("card-hide-diagram") };
         html! {
             <div
                 ref={self.sight.node(Part::Card)}
                 class="lab-card"
-                data-game={is_game.then_some("")}
                 data-folded={self.layout.folded.then_some("")}
-                data-full={is_used.then_some("")}
             >
-                if self.layout.wide {
+                if self.layout.has_tool_bar {
                     <Tools state={tools.clone()} on_action={&callbacks.action} />
                 }
                 <div class="lab-head">
-                    { diagnosis(controller) }
+                    { self.caption(controller) }
+                    <StageControls view={self.views.shown} on_action={&callbacks.action} />
                     <button
                         type="button"
                         class="button fold"
@@ -154,11 +165,47 @@ impl App {
                         { icon(icon::FOLD) }
                     </button>
                 </div>
-                { notice::region(self.notice.as_ref(), &callbacks.share) }
-                { warnings(stage, &callbacks.action) }
                 { self.frame_text(ctx, controller) }
                 { self.stage(controller) }
-                { self.transport(controller, simple) }
+                { self.transport(controller, in_bar, history) }
+                // A frame may have no panels.
+                if ctx.props().scene.embed_options().is_some() {
+                    { self.banners(controller, false) }
+                }
+            </div>
+        }
+    }
+
+    /// The line above the stage.
+    fn caption(&self, controller: &SessionController) -> Html {
+        match (controller.arrival_percent(), &self.stage.drawing) {
+            (Some(percent), _) => status::coming_back(percent),
+            (None, Some(drawing)) => status::diagnosis(&drawing.caption, &controller.announcement),
+            (None, None) => Html::default(),
+        }
+    }
+
+    /// Notices, warnings, and the line that is played. A `covered` picture gives nothing away.
+    fn banners(&self, controller: &SessionController, covered: bool) -> Html {
+        let Callbacks { action, share, .. } = &self.callbacks;
+        html! {
+            <div class="banners">
+                { notice::region(self.notice.as_ref(), share) }
+                if !covered {
+                    { warnings(&controller.stage, action) }
+                    { controller.caption().map(|caption| transport::replay(caption, action)) }
+                    { controller.timeline.other.map(|other| transport::other_timeline(other, action)) }
+                }
+                if self.stage.can_undo_cut(controller) {
+                    <button
+                        type="button"
+                        class="button undo-cut"
+                        onclick={action.reform(|_| Action::Undo)}
+                    >
+                        { icon(icon::UNDO) }
+                        { t!("card-undo-cut") }
+                    </button>
+                }
             </div>
         }
     }
@@ -188,8 +235,7 @@ impl App {
         let running = controller.is_running();
         let play = if running { t!("cover-pause") } else { t!("cover-play") };
         html! {
-            <div ref={self.sight.node(Part::Card)} class="lab-card" data-full="">
-                { notice::region(self.notice.as_ref(), &self.callbacks.share) }
+            <div ref={self.sight.node(Part::Card)} class="lab-card">
                 { cover() }
                 <div class="transport" role="group" aria-label={t!("cover-time")}>
                     <button
@@ -209,10 +255,10 @@ impl App {
     fn stage(&self, controller: &SessionController) -> Html {
         html! {
             <div class="stage-wrap">
-                if self.built >= Built::Stage {
+                if let Some(drawing) = self.stage.drawing.as_ref().filter(|_| self.built >= Built::Stage) {
                     <Stage
                         view={&controller.stage}
-                        size={self.stage.size}
+                        {drawing}
                         selected={self.stage.selected_flight}
                         host={&self.stage.host}
                         canvas={&self.stage.canvas}
@@ -220,29 +266,22 @@ impl App {
                     />
                 }
                 { self.popup(controller) }
-                if self.stage.can_undo_cut(controller) {
-                    <button
-                        type="button"
-                        class="button undo-cut"
-                        onclick={self.callbacks.action.reform(|_| Action::Undo)}
-                    >
-                        { icon(icon::UNDO) }
-                        { t!("card-undo-cut") }
-                    </button>
-                }
             </div>
         }
     }
 
-    fn transport(&self, controller: &SessionController, simple: bool) -> Html {
+    /// The bar below the stage, with more buttons at its `end`.
+    fn transport(&self, controller: &SessionController, controls: TimeControls, end: Html) -> Html {
         html! {
             <Transport
                 time={time_state(controller)}
                 timeline={controller.timeline.clone()}
-                {simple}
-                caption={controller.caption().cloned()}
+                {controls}
+                detail={self.stage.drawing.as_ref().map_or(Detail::Terms, |it| it.layout.detail)}
                 on_action={&self.callbacks.action}
-            />
+            >
+                { end }
+            </Transport>
         }
     }
 
@@ -285,7 +324,7 @@ impl App {
                 { portal(dom::by_id("share-host"), share::menu(on_share)) }
                 { portal(dom::by_id("way-out"), embed::open_in_lab(on_share)) }
                 { portal(dom::by_id("solution-host"), solution) }
-                if let Some(lesson) = lesson.filter(|_| self.layout.wide) {
+                if let Some(lesson) = lesson.filter(|_| self.layout.is_wide()) {
                     { portal(dom::by_id("current-goal"), self.current_goal(lesson, controller)) }
                 }
             </>
@@ -293,18 +332,19 @@ impl App {
     }
 }
 
-/// The line above the stage.
-fn diagnosis(controller: &SessionController) -> Html {
-    match controller.arrival_percent() {
-        Some(percent) => status::coming_back(percent),
-        None => status::diagnosis(&controller.stage, &controller.announcement),
-    }
+/// The controls for time that stand beside Play. The others are among the tools.
+fn time_controls(lesson: Option<&Lesson>) -> TimeControls {
+    // Single events can be seen only in the view of the cluster.
+    let steps = lesson.is_none_or(|lesson| !lesson.simple && lesson.view == View::Cluster);
+    TimeControls { steps, speed: lesson.is_none() }
 }
 
-fn tools_state(controller: &SessionController, simple: bool) -> ToolsState {
+fn tools_state(controller: &SessionController) -> ToolsState {
     let stage = &controller.stage;
     ToolsState {
-        simple,
+        has_history: false,
+        time: TimeControls::default(),
+        stepping: stepping(controller),
         nodes: u8::try_from(stage.nodes.len()).unwrap_or(u8::MAX),
         roster: Roster::of(stage),
         any_cut: stage.links.iter().any(|link| link.cut || link.clogged),
@@ -314,17 +354,23 @@ fn tools_state(controller: &SessionController, simple: bool) -> ToolsState {
     }
 }
 
+fn stepping(controller: &SessionController) -> transport::Stepping {
+    transport::Stepping {
+        at_start: controller.stage.seq == 0,
+        stopped: controller.stage.violation.is_some(),
+        speed: controller.clock.speed,
+        measured_speed: controller.clock.measured_speed(),
+    }
+}
+
 fn time_state(controller: &SessionController) -> TimeState {
     let (stage, clock) = (&controller.stage, &controller.clock);
     TimeState {
         playing: controller.is_running(),
         hurries: controller.is_running() && clock.hurries(),
-        stopped: stage.violation.is_some(),
-        speed: clock.speed,
-        measured_speed: clock.measured_speed(),
+        stepping: stepping(controller),
         now_micros: clock.now as u64,
         seq: stage.seq,
         end: controller.end(),
-        other: controller.timeline.other,
     }
 }

@@ -1,4 +1,4 @@
-//! Warnings above the stage.
+//! Warnings about the run.
 
 use catalogue::{list, msg, t};
 use lab_core::explain::rules;

@@ -3,6 +3,7 @@
 //! `static/embed/embed.js` parses the address; `docs/embedding.md` describes the options.
 
 use catalogue::t;
+use lab_core::explain::subjects::View;
 use lab_core::lesson::{GoalData, GoalKind};
 use lab_core::link::{LinkError, Shared};
 use lab_core::session::{Opening, Session};
@@ -22,6 +23,8 @@ pub(crate) struct EmbedOptions {
     script: Option<String>,
     /// The open panel, or `none`.
     pub(crate) panel: Option<String>,
+    /// The view of the picture.
+    pub(crate) view: Option<View>,
     /// The speed, by its name in links.
     pub(crate) speed: Option<String>,
     /// Whether the clock starts paused.
@@ -45,6 +48,7 @@ impl EmbedOptions {
             seed: json.number("seed"),
             script: json.text("script"),
             panel: json.text("panel"),
+            view: json.text("view").and_then(|id| View::named(&id)),
             speed: json.text("speed"),
             paused: json.text("paused").is_some(),
             task: json.text("task").zip(json.text("goal")),
@@ -68,6 +72,7 @@ impl EmbedOptions {
             kind: GoalKind::Reach,
             predicate: predicate.clone(),
             start: String::new(),
+            view: None,
             hints: Vec::new(),
             because: String::new(),
         };

@@ -25,7 +25,7 @@ pub(crate) struct CurrentGoalProps {
 pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
     let CurrentGoalProps { lesson, goals, case, covered } = props;
     let covered = *covered;
-    let unfolded = use_state(|| false);
+    let unfolded = use_state(|| true);
     let is_reached = |id: &str| goals.iter().any(|goal| goal.id == id && goal.reached);
     let reached = lesson.goals.iter().filter(|goal| is_reached(&goal.id)).count();
     // A goal with a cluster of its own is the only one that can be reached now.

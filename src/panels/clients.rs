@@ -4,6 +4,7 @@
 use std::rc::Rc;
 
 use catalogue::{Arg, t};
+use lab_core::explain::facts::Answer;
 use lab_core::explain::view::{RequestView, WriterView};
 use yew::prelude::*;
 
@@ -112,6 +113,10 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
     if let Some(revision) = request.revision {
         answer = t!("clients-answer-and-revision", answer, revision);
     }
+    let (class, state) = match request.answer {
+        Answer::Refused => ("refused", t!("request-state-refused")),
+        _ => (words::knows_class(request.knows), words::knows(request.knows)),
+    };
     html! {
         <tr key={request.call}>
             <th scope="row">
@@ -123,8 +128,8 @@ fn row(request: &RequestView, on_action: &Callback<Action>) -> Html {
             <td><code><bdi>{ words::cut(&request.request, 80) }</bdi></code></td>
             <td>{ start }</td>
             <td>{ end }</td>
-            <td data-knows={words::knows_class(request.knows)}>
-                { words::knows(request.knows) }
+            <td data-knows={class}>
+                { state }
                 <small><bdi>{ format!(" {answer}") }</bdi></small>
                 if let Some(explanation) = words::knows_explanation(request.knows) {
                     <p class="remark">{ explanation }</p>

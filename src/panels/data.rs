@@ -19,7 +19,7 @@ pub(crate) const REQUESTS_PER_PAGE: usize = 60;
 /// Everything that the panels show.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PanelData {
-    /// The cluster, with the keys of every node.
+    /// The cluster.
     pub(crate) stage: Rc<StageView>,
     /// Events after `stage.seq` lie in the future.
     pub(crate) feed: Feed,
@@ -63,7 +63,7 @@ pub(crate) struct PanelOptions {
 impl Default for PanelOptions {
     fn default() -> PanelOptions {
         PanelOptions {
-            key_layout: KeyLayout::EveryNode,
+            key_layout: KeyLayout::Table,
             key_node: None,
             log_start: None,
             log_columns: 8,
@@ -84,8 +84,6 @@ impl PanelOptions {
 /// Layout of the keys in the Keys panel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyLayout {
-    /// One column for each node.
-    EveryNode,
     /// One node's store as a table.
     Table,
     /// One node's store as formatted documents.
@@ -104,7 +102,7 @@ pub(crate) struct Explanation {
 pub(crate) enum PanelContent {
     Tools,
     Terminal,
-    /// The store of one node; `None` if that node is down or every node is shown.
+    /// The store of one node; `None` if that node is down.
     Keys(Option<Rc<StoreView>>),
     Logs(Rc<LogsView>),
     Events,
@@ -122,14 +120,11 @@ impl PanelContent {
         match tab {
             Tab::Tools => PanelContent::Tools,
             Tab::Terminal => PanelContent::Terminal,
-            Tab::Keys => PanelContent::Keys(match options.key_layout {
-                KeyLayout::EveryNode => None,
-                KeyLayout::Table | KeyLayout::Documents => {
-                    // The node may have belonged to a larger cluster than this one.
-                    let node = options.key_node.filter(|id| *id <= session.cluster().node_count());
-                    session.views().store(node).map(Rc::new)
-                }
-            }),
+            Tab::Keys => {
+                // The node may have belonged to a larger cluster than this one.
+                let node = options.key_node.filter(|id| *id <= session.cluster().node_count());
+                PanelContent::Keys(session.views().store(node).map(Rc::new))
+            }
             Tab::Logs => PanelContent::Logs(Rc::new(
                 session.views().logs(options.log_start, options.log_columns),
             )),

@@ -109,6 +109,7 @@ mod tests {
             term: 1,
             fact: Fact::LineRan { line: "heal".into() },
             cause: None,
+            leader: None,
         };
         (0..events).map(|seq| Arc::new(item(seq))).collect::<Vec<_>>().into()
     }

@@ -1,28 +1,24 @@
-//! The Keys panel: a form that writes, reads and deletes keys, and the stores of the nodes.
+//! The Keys panel: a form that writes, reads and deletes keys, and the store of one node.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
 use catalogue::{Arg, t};
 use lab_core::explain::documents::{document, folder_and_name};
-use lab_core::explain::view::{
-    Condition, KeyRow, NodeView, Seat, StageView, StoreView, TerminalEntry,
-};
+use lab_core::explain::view::{KeyRow, StageView, StoreView, TerminalEntry};
 use yew::prelude::*;
 
 use super::PanelOptions;
 use super::data::KeyLayout;
 use super::key_form::{KeyForm, KeyFormState, last_result};
-use super::key_table::{Cell, Difference, Row, rows};
 use super::table::{choices, table, text_cells};
 use crate::app::action::Action;
-use crate::platform::dom;
 use picture::words;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct KeysProps {
     pub(super) stage: Rc<StageView>,
-    /// The store of one node, for the layouts that show one.
+    /// The store of the chosen node, unless it is down.
     pub(super) store: Option<Rc<StoreView>>,
     pub(super) options: PanelOptions,
     pub(super) terminal: Rc<Vec<Arc<TerminalEntry>>>,
@@ -44,7 +40,6 @@ pub(super) fn Keys(props: &KeysProps) -> Html {
     let choose_node = on_action
         .reform(move |key_node| Action::SetPanelOptions(PanelOptions { key_node, ..options }));
     let layouts = [
-        (KeyLayout::EveryNode, t!("keys-layout-every-node")),
         (KeyLayout::Table, t!("keys-layout-table")),
         (KeyLayout::Documents, t!("keys-layout-documents")),
     ];
@@ -62,7 +57,7 @@ pub(super) fn Keys(props: &KeysProps) -> Html {
             }
             { choices(t!("keys-layout"), &layouts, options.key_layout, &choose_layout) }
             { match (options.key_layout, store) {
-                (KeyLayout::EveryNode, _) => html! { <EveryNode {stage} /> },
+                (_, None) if stage.is_down() => message(t!("keys-all-down")),
                 (_, None) => message(t!("keys-node-down")),
                 (_, Some(store)) if store.keys.is_empty() => message(t!("keys-none-here")),
                 (layout, Some(store)) => one_node(store, layout),
@@ -75,133 +70,11 @@ fn message(text: String) -> Html {
     html! { <p class="empty">{ text }</p> }
 }
 
-#[derive(Properties, PartialEq)]
-struct EveryNodeProps {
-    stage: Rc<StageView>,
-}
-
-/// The keys with one column for each member. The one that changed last stays in view.
-#[component]
-fn EveryNode(props: &EveryNodeProps) -> Html {
-    let stage = &props.stage;
-    let all = stage.nodes.iter().flat_map(|node| &node.keys);
-    let newest = all.max_by_key(|row| row.mod_revision).map(|row| row.key.clone());
-    let revision = stage.nodes.iter().map(|node| node.revision).max();
-    let screen = use_node_ref();
-    {
-        let screen = screen.clone();
-        use_effect_with(revision, move |_| dom::scroll_panel_to(&screen, "[data-newest]"));
-    }
-    let members = stage.nodes.iter().filter(|node| node.seat != Seat::None);
-    let members: Vec<&NodeView> = members.collect();
-    let rows = rows(&members);
-    if rows.is_empty() {
-        let is_down = |node: &&NodeView| is_down(node);
-        return message(if !members.is_empty() && members.iter().all(is_down) {
-            t!("keys-all-down")
-        } else {
-            t!("keys-none-yet")
-        });
-    }
-    html! {
-        <div
-            ref={screen}
-            class="scroll"
-            tabindex="0"
-            role="region"
-            aria-label={t!("keys-every-node")}
-        >
-            <table class="grid compare">
-                <caption>{ t!("keys-every-node-caption") }</caption>
-                <thead>
-                    <tr>
-                        <th scope="col">{ t!("keys-column-key") }</th>
-                        for node in members {
-                            <th
-                                scope="col"
-                                data-down={is_down(node).then_some("")}
-                            >
-                                { words::node(node.id) }
-                                <small>
-                                    { " " }
-                                    if is_down(node) {
-                                        { t!("condition-down") }
-                                    } else {
-                                        { t!("keys-node-revision", revision = node.revision) }
-                                    }
-                                </small>
-                            </th>
-                        }
-                    </tr>
-                </thead>
-                <tbody>
-                    for row in rows {
-                        <ComparedKey
-                            key={row.key.clone()}
-                            is_newest={newest.as_ref() == Some(&row.key)}
-                            row={row.clone()}
-                        />
-                    }
-                </tbody>
-            </table>
-        </div>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-struct ComparedKeyProps {
-    row: Row,
-    is_newest: bool,
-}
-
-/// One key on every node. As a component, it is only drawn when it has changed.
-#[component]
-fn ComparedKey(props: &ComparedKeyProps) -> Html {
-    html! {
-        <tr data-newest={props.is_newest.then_some("")}>
-            { key_cell(&props.row.key) }
-            { for props.row.cells.iter().map(value_cell) }
-        </tr>
-    }
-}
-
 fn key_cell(key: &str) -> Html {
     let key = words::cut(key, 60);
     // A long key is broken after its slashes.
     let parts = key.split_inclusive('/').map(|part| html! { <>{ part.to_owned() }<wbr/></> });
     html! { <th scope="row"><bdi>{ for parts }</bdi></th> }
-}
-
-/// The value of a key on one node, marked if it differs from what most nodes have.
-fn value_cell(cell: &Cell) -> Html {
-    let mark = cell.differs;
-    html! {
-        <td
-            class={cell.row.is_none().then_some("missing")}
-            title={cell.row.as_ref().map(|row| format!("{}\n{}", row.value, revisions(row)))}
-            data-differs={mark.is_some_and(|mark| mark != Difference::Down).then_some("")}
-        >
-            if let Some(row) = &cell.row {
-                <bdi>{ value_text(&row.value, 80) }</bdi>
-            } else if mark.is_none() {
-                { "–" }
-            }
-            if let Some(mark) = mark {
-                <span class="differs">{ difference_text(mark) }</span>
-            }
-        </td>
-    }
-}
-
-fn difference_text(difference: Difference) -> String {
-    match difference {
-        Difference::Missing => t!("keys-mark-missing"),
-        Difference::OnlyHere => t!("keys-mark-only-here"),
-        Difference::Older => t!("keys-mark-older"),
-        Difference::Newer => t!("keys-mark-newer"),
-        Difference::Diverged => t!("keys-mark-diverged"),
-        Difference::Down => t!("condition-down"),
-    }
 }
 
 /// A value, with quotes if it is empty: an empty cell means that there is no value.
@@ -265,9 +138,4 @@ fn documents(keys: &[KeyRow]) -> Html {
             section(row, is_new.then_some(folder), name)
         })
         .collect()
-}
-
-/// Whether a node has no store, because its process is gone.
-fn is_down(node: &NodeView) -> bool {
-    matches!(node.condition, Condition::Crashed | Condition::Destroyed)
 }

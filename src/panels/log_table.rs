@@ -3,7 +3,7 @@
 use std::fmt;
 
 /// Width of a column, and of the row headings, in pixels.
-const COLUMN_PX: u32 = 38;
+const COLUMN_PX: u32 = 76;
 const HEAD_PX: u32 = 84;
 
 /// One place of one log.
@@ -35,7 +35,7 @@ impl Place {
 
 /// Number of columns that fit into a width.
 pub(crate) fn columns_in(width_px: u32) -> u64 {
-    u64::from((width_px.saturating_sub(HEAD_PX) / COLUMN_PX).clamp(4, 40))
+    u64::from((width_px.saturating_sub(HEAD_PX) / COLUMN_PX).clamp(3, 40))
 }
 
 /// The place that an arrow key moves to.

@@ -217,14 +217,14 @@ fn cells(row: &LogRowView, first: u64, focusable: Option<Place>) -> Html {
     (first..).zip(&row.cells).map(cell).collect()
 }
 
-/// The term, with a marker if the entry conflicts or is not on disk.
-fn entry_text(entry: &LogEntryView) -> String {
+/// The entry in one word and its term, with a marker if the entry conflicts or is not on disk.
+fn entry_text(entry: &LogEntryView) -> Html {
     let sign = match (entry.conflicts, entry.durable) {
         (true, _) => "≠",
         (false, false) => "*",
         (false, true) => "",
     };
-    format!("t{}{sign}", entry.term)
+    html! { <><bdi>{ &entry.word }</bdi><small>{ format!(" t{}{sign}", entry.term) }</small></> }
 }
 
 /// Description of one place in one log.

@@ -1,5 +1,5 @@
-//! The panels. One at a time is open behind the tabs; on a wide screen the terminal stands beside
-//! them.
+//! The panels. One at a time is open behind the tabs; in a large window the terminal stands
+//! beside them.
 
 mod charts;
 mod clients;
@@ -8,7 +8,6 @@ mod dial;
 mod event_list;
 mod events;
 mod key_form;
-mod key_table;
 mod keys;
 mod log_table;
 mod logs;
@@ -17,6 +16,7 @@ mod node;
 mod prompt;
 pub(crate) mod quote;
 mod settings;
+mod sideways;
 pub(crate) mod splitter;
 mod table;
 mod tabs;
@@ -37,8 +37,8 @@ use self::messages::Messages;
 use self::node::NodePanel;
 use self::settings::Settings;
 use self::splitter::{Split, Splitter};
-pub(crate) use self::tabs::Tab;
 use self::tabs::TabList;
+pub(crate) use self::tabs::{Room, Tab};
 use self::terminal::Terminal;
 use crate::app::action::Action;
 use crate::platform::dom;
@@ -47,8 +47,9 @@ use crate::tools::{Tools, ToolsState};
 #[derive(Properties, PartialEq)]
 pub(crate) struct PanelsProps {
     pub(crate) data: PanelData,
-    /// Whether the terminal stands beside the tabs.
-    pub(crate) wide: bool,
+    pub(crate) room: Room,
+    /// All tabs of this window.
+    pub(crate) tabs: Vec<Tab>,
     /// The tabs that the lesson needs, if the others are hidden.
     pub(crate) needed: Option<Vec<Tab>>,
     /// Whether a command of the terminal is running.
@@ -66,10 +67,23 @@ pub(crate) struct PanelsProps {
 /// The terminal, the tabs and the open panel.
 #[component]
 pub(crate) fn Panels(props: &PanelsProps) -> Html {
-    let PanelsProps { data, wide, needed, busy, reads_input, tools, covered, to_type, on_action } =
-        props;
+    let PanelsProps {
+        data,
+        room,
+        tabs,
+        needed,
+        busy,
+        reads_input,
+        tools,
+        covered,
+        to_type,
+        on_action,
+    } = props;
     // Kept here, so that the form is still filled in when the reader comes back to the Keys panel.
     let key_form = use_reducer(KeyFormState::default);
+    // Whether the terminal fills the lab.
+    let large = use_state_eq(|| false);
+    let on_enlarge = use_callback(large.setter(), |is_large, large| large.set(is_large));
     let open = data.open.as_ref().map(PanelContent::tab);
     // A tab that was opened from elsewhere may be out of sight.
     use_effect_with(open, |open| {
@@ -88,6 +102,8 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
                 busy={*busy}
                 reads_input={*reads_input}
                 to_type={to_type.clone()}
+                is_large={*large}
+                on_enlarge={&on_enlarge}
                 {on_action}
             />
         }
@@ -136,29 +152,52 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
     };
     // Covered or not, the terminal has the same place in the tree: the reader may be typing in it.
     let content = if *covered { Some(&PanelContent::Terminal) } else { data.open.as_ref() };
-    let has_tabs = !covered;
+    let (has_tabs, is_wide) = (!covered, *room != Room::Narrow);
+    let is_terminal = content == Some(&PanelContent::Terminal);
+    let has_terminal = is_terminal || *room == Room::Tall;
+    let tab_list = |here: bool| {
+        html! {
+            if here && has_tabs {
+                <TabList
+                    wide={is_wide}
+                    tabs={tabs.clone()}
+                    needed={needed.clone()}
+                    {open}
+                    events={data.feed.len()}
+                    clients={data.stage.clients.len()}
+                    {on_action}
+                />
+            }
+        }
+    };
+    let is_tabbed = *room == Room::Low && has_tabs;
     html! {
-        <div class="panels" data-open={content.map(|_| "")} data-alone={covered.then_some("")}>
-            if *wide {
-                <section class="panel-side" aria-label={t!("tab-terminal")}>
+        <div
+            class="panels"
+            data-open={content.map(|_| "")}
+            data-alone={covered.then_some("")}
+            data-low={(*room == Room::Low).then_some("")}
+            data-large={(*large && has_terminal).then_some("")}
+        >
+            { tab_list(*room == Room::Low) }
+            if is_wide {
+                // Behind another tab it keeps what the reader has typed.
+                <section
+                    class="panel-side"
+                    id={Tab::Terminal.panel_id()}
+                    role={is_tabbed.then_some("tabpanel")}
+                    aria-label={t!("tab-terminal")}
+                    hidden={!has_terminal}
+                >
                     { terminal() }
                 </section>
-                if has_tabs {
-                    <Splitter split={Split::Terminal} />
-                }
             }
-            if has_tabs || !wide {
+            if *room == Room::Tall && has_tabs {
+                <Splitter split={Split::Terminal} />
+            }
+            if !(is_wide && is_terminal) {
                 <div class="panel-tabbed">
-                    if has_tabs {
-                        <TabList
-                            wide={*wide}
-                            needed={needed.clone()}
-                            {open}
-                            events={data.feed.len()}
-                            clients={data.stage.clients.len()}
-                            {on_action}
-                        />
-                    }
+                    { tab_list(*room != Room::Low) }
                     if let Some(content) = content {
                         <div
                             key={content.tab().id()}

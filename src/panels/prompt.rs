@@ -28,6 +28,9 @@ pub(super) struct PromptProps {
     /// The next line of the example that the reader is typing.
     pub(super) to_type: Option<String>,
     pub(super) on_action: Callback<Action>,
+    /// Whether the terminal fills the lab.
+    pub(super) is_large: bool,
+    pub(super) on_enlarge: Callback<bool>,
     pub(super) on_clear: Callback<()>,
     /// Copies the terminal's text. The callback gets whether that worked.
     pub(super) on_copy: Callback<Callback<bool>>,
@@ -36,6 +39,7 @@ pub(super) struct PromptProps {
 #[component]
 pub(super) fn Prompt(props: &PromptProps) -> Html {
     let PromptProps { busy, reads_input, on_action, on_clear, on_copy, .. } = props;
+    let is_large = props.is_large;
     let typing = use_state(Typing::default);
     // The newest state: a key may be pressed before the one before it is drawn.
     let newest = use_mut_ref(Typing::default);
@@ -138,6 +142,14 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
             }
             <button type="button" class="terminal-clear" onclick={on_clear.reform(|_| ())}>
                 { t!("prompt-clear") }
+            </button>
+            <button
+                type="button"
+                class="terminal-clear"
+                data-enlarge=""
+                onclick={props.on_enlarge.reform(move |_| !is_large)}
+            >
+                { if is_large { t!("prompt-shrink") } else { t!("prompt-enlarge") } }
             </button>
         </div>
     }

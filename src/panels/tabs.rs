@@ -7,10 +7,21 @@ use crate::app::action::Action;
 use crate::platform::dom;
 use picture::words;
 
+/// How much room the window has for the panels.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Room {
+    /// A panel covers the text, and can be closed.
+    Narrow,
+    /// One panel at a time has the lab's full width, below the picture.
+    Low,
+    /// The terminal stands beside the other panels.
+    Tall,
+}
+
 /// A panel, by its tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Tab {
-    /// The tools, on screens without room for them above the stage.
+    /// The tools, unless they have a bar above the stage.
     Tools,
     Terminal,
     Keys,
@@ -44,7 +55,7 @@ impl Tab {
 
     /// The tab with this [`Tab::id`].
     pub(crate) fn from_id(id: &str) -> Option<Tab> {
-        Tab::all(false).iter().copied().find(|tab| tab.id() == id)
+        Tab::of(Room::Narrow).into_iter().find(|tab| tab.id() == id)
     }
 
     /// Text on the tab.
@@ -73,10 +84,9 @@ impl Tab {
         format!("panel-{}", self.id())
     }
 
-    /// All tabs. On a `wide` screen tools and terminal have places of their own.
-    fn all(wide: bool) -> &'static [Tab] {
-        const ALL: [Tab; 10] = [
-            Tab::Tools,
+    /// The tabs of a window, in order.
+    pub(crate) fn of(room: Room) -> Vec<Tab> {
+        let mut tabs = vec![
             Tab::Terminal,
             Tab::Keys,
             Tab::Logs,
@@ -87,36 +97,34 @@ impl Tab {
             Tab::Node,
             Tab::Settings,
         ];
-        let (_, wide_tabs) = ALL.split_at(2);
-        if wide { wide_tabs } else { &ALL }
+        // A narrow row scrolls, and the tools must be in sight.
+        tabs.insert(if room == Room::Narrow { 0 } else { tabs.len() }, Tab::Tools);
+        tabs.retain(|tab| *tab != Tab::Terminal || room != Room::Tall);
+        tabs
     }
 
-    /// The tabs that a lesson needs, and the tools; `None` if it names no panel.
+    /// The tabs that a lesson needs, the tools and the terminal; `None` if it names no panel.
     pub(crate) fn needed(panels: &[String]) -> Option<Vec<Tab>> {
         let named = panels.iter().filter_map(|id| Tab::from_id(id));
-        (!panels.is_empty()).then(|| [Tab::Tools].into_iter().chain(named).collect())
+        (!panels.is_empty()).then(|| [Tab::Tools, Tab::Terminal].into_iter().chain(named).collect())
     }
 
     /// The tabs in the row: all, or only those that are `needed` or open.
-    fn shown(wide: bool, needed: Option<&[Tab]>, open: Option<Tab>) -> Vec<Tab> {
+    fn shown(all: &[Tab], needed: Option<&[Tab]>, open: Option<Tab>) -> Vec<Tab> {
         let is_shown = |tab: &Tab| match needed {
             Some(needed) => needed.contains(tab) || open == Some(*tab),
             None => true,
         };
-        Tab::all(wide).iter().copied().filter(is_shown).collect()
-    }
-
-    /// The tab that is open when the reader chose `chosen`: on a `wide` screen there is always one.
-    pub(crate) fn open(chosen: Option<Tab>, wide: bool) -> Option<Tab> {
-        let tabs = Tab::all(wide);
-        let chosen = chosen.filter(|tab| tabs.contains(tab));
-        chosen.or_else(|| tabs.first().copied().filter(|_| wide))
+        all.iter().copied().filter(is_shown).collect()
     }
 }
 
 #[derive(Properties, PartialEq)]
 pub(super) struct TabListProps {
+    /// Whether a panel stays open.
     pub(super) wide: bool,
+    /// All tabs of this window.
+    pub(super) tabs: Vec<Tab>,
     /// The tabs that the lesson needs, if the others are hidden.
     pub(super) needed: Option<Vec<Tab>>,
     pub(super) open: Option<Tab>,
@@ -130,9 +138,9 @@ pub(super) struct TabListProps {
 /// The row of tabs.
 #[component]
 pub(super) fn TabList(props: &TabListProps) -> Html {
-    let TabListProps { wide, needed, open, events, clients, on_action } = props;
+    let TabListProps { wide, tabs, needed, open, events, clients, on_action } = props;
     let (wide, open) = (*wide, *open);
-    let tabs = &Tab::shown(wide, needed.as_deref(), open);
+    let tabs = &Tab::shown(tabs, needed.as_deref(), open);
     let focusable = open.or(tabs.first().copied());
     // On a narrow screen a panel covers the text, and its tab closes it again.
     let onclick = |tab: Tab| {
@@ -219,30 +227,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wide_screen_always_has_an_open_panel() {
-        assert_eq!(Tab::open(None, true), Some(Tab::Keys));
-        assert_eq!(Tab::open(Some(Tab::Terminal), true), Some(Tab::Keys));
-        assert_eq!(Tab::open(Some(Tab::Logs), true), Some(Tab::Logs));
-        assert_eq!(Tab::open(None, false), None);
-        assert_eq!(Tab::open(Some(Tab::Terminal), false), Some(Tab::Terminal));
-    }
-
-    #[test]
     fn a_lesson_shows_its_own_panels_and_the_open_one() {
-        let needed = Tab::needed(&["terminal".to_owned(), "logs".to_owned()]);
-        assert_eq!(Tab::shown(true, needed.as_deref(), Some(Tab::Node)), [Tab::Logs, Tab::Node]);
-        assert_eq!(
-            Tab::shown(false, needed.as_deref(), None),
-            [Tab::Tools, Tab::Terminal, Tab::Logs]
-        );
+        let needed = Tab::needed(&["logs".to_owned()]);
+        let shown = |room, open| Tab::shown(&Tab::of(room), needed.as_deref(), open);
+        assert_eq!(shown(Room::Tall, Some(Tab::Node)), [Tab::Logs, Tab::Node, Tab::Tools]);
+        assert_eq!(shown(Room::Low, None), [Tab::Terminal, Tab::Logs, Tab::Tools]);
+        assert_eq!(shown(Room::Narrow, None), [Tab::Tools, Tab::Terminal, Tab::Logs]);
         assert_eq!(Tab::needed(&[]), None);
-        assert_eq!(Tab::shown(true, None, None), Tab::all(true));
     }
 
     #[test]
     fn arrow_keys_move_through_the_tabs_in_a_circle() {
-        let tabs = Tab::all(true);
-        assert_eq!(neighbour(tabs, 0, "ArrowLeft"), Some(Tab::Settings));
+        let tabs = &Tab::of(Room::Tall);
+        assert_eq!(neighbour(tabs, 0, "ArrowLeft"), Some(Tab::Tools));
         assert_eq!(neighbour(tabs, 0, "ArrowRight"), Some(Tab::Logs));
         assert_eq!(neighbour(tabs, 3, "Home"), Some(Tab::Keys));
         assert_eq!(neighbour(tabs, 3, "a"), None);

@@ -8,6 +8,8 @@ use lab_core::explain::view::{Piece, PieceKind, TerminalEntry};
 use yew::prelude::*;
 
 use super::prompt::Prompt;
+use super::sideways;
+use super::table::text_cells;
 use super::typing::history;
 use crate::app::action::Action;
 use crate::platform::observe::SizeWatch;
@@ -37,6 +39,9 @@ pub(super) struct TerminalProps {
     pub(super) reads_input: bool,
     /// The next line of the example that the reader is typing.
     pub(super) to_type: Option<String>,
+    /// Whether the terminal fills the lab.
+    pub(super) is_large: bool,
+    pub(super) on_enlarge: Callback<bool>,
     pub(super) on_action: Callback<Action>,
 }
 
@@ -83,7 +88,17 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
     let cleared = use_state(|| None::<u64>);
     let first_shown = use_mut_ref(|| 0);
     let screen = use_node_ref();
-    let onscroll = use_following(screen.clone(), (entries.clone(), waiting.clone()));
+    // Whether wide tables are turned sideways.
+    let is_turned = use_state(|| false);
+    let on_turn = {
+        let (is_turned, on_enlarge) = (is_turned.clone(), props.on_enlarge.clone());
+        Callback::from(move |_: MouseEvent| {
+            // A turned table is high.
+            on_enlarge.emit(!*is_turned);
+            is_turned.set(!*is_turned);
+        })
+    };
+    let onscroll = use_following(screen.clone(), (entries.clone(), waiting.clone(), *is_turned));
     let on_clear = {
         let (cleared, last) = (cleared.clone(), entries.last().map(|entry| entry.id));
         move |()| cleared.set(last)
@@ -125,7 +140,7 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                             <span class="prompt">{ client(entry) }{ "$ " }</span>
                             { line(entry) }
                         </div>
-                        { for entry.pieces(entries.iter()).map(output) }
+                        { for entry.pieces(entries.iter()).map(|piece| output(piece, *is_turned, &on_turn)) }
                         // The prompt shows this for the default client's command.
                         if entry.exit.is_none() && !client(entry).is_empty() && !*reads_input {
                             <p class="remark">{ t!("terminal-waiting-for-answer") }</p>
@@ -167,6 +182,8 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                 reads_input={*reads_input}
                 to_type={to_type.clone()}
                 {on_action}
+                is_large={props.is_large}
+                on_enlarge={&props.on_enlarge}
                 {on_clear}
                 {on_copy}
             />
@@ -204,10 +221,39 @@ fn line(entry: &TerminalEntry) -> &str {
     entry.source.strip_prefix(&stamp).unwrap_or(&entry.source)
 }
 
-fn output(piece: Piece<'_>) -> Html {
+fn output(piece: Piece<'_>, is_turned: bool, on_turn: &Callback<MouseEvent>) -> Html {
+    if !sideways::is_wide(&piece.text) {
+        return printed(piece);
+    }
+    html! {
+        <>
+            { if is_turned { turned(&piece.text) } else { printed(piece) } }
+            <button type="button" class="terminal-turn" onclick={on_turn}>
+                { if is_turned { t!("terminal-as-printed") } else { t!("terminal-sideways") } }
+            </button>
+        </>
+    }
+}
+
+/// A table with a row for each of its columns.
+fn turned(text: &str) -> Html {
+    let (columns, rest) = sideways::columns(text);
+    html! {
+        <div class="out">
+            <table class="sideways">
+                for (heading, cells) in columns.iter().filter_map(|column| column.split_first()) {
+                    <tr><th scope="row">{ heading }</th>{ text_cells(cells.iter().cloned()) }</tr>
+                }
+            </table>
+            { rest.trim_end() }
+        </div>
+    }
+}
+
+fn printed(piece: Piece<'_>) -> Html {
     let class = match piece.kind {
         // The lines of a table are not wrapped.
-        _ if piece.text.starts_with("+-") || piece.text.starts_with('┌') => "out table",
+        _ if sideways::is_table(&piece.text) => "out table",
         PieceKind::Output | PieceKind::Job => "out",
         PieceKind::Error => "err",
         PieceKind::Exit => "exit",

@@ -245,15 +245,11 @@ pub(crate) fn scroll_to_end(node: &NodeRef) {
     }
 }
 
-/// Scrolls a panel until the part of `node` that matches `selector` is in its middle. The page stays
-/// where it is.
-pub(crate) fn scroll_panel_to(node: &NodeRef, selector: &str) {
-    let Some(inside) = node.cast::<Element>() else { return };
-    let Ok(Some(part)) = inside.query_selector(selector) else { return };
-    let Ok(Some(element)) = inside.closest(".panel") else { return };
-    let (place, sight) = (part.get_bounding_client_rect(), element.get_bounding_client_rect());
-    let middle = |rect: &web_sys::DomRect| (rect.top() + rect.bottom()) / 2.0;
-    element.set_scroll_top(element.scroll_top() + (middle(&place) - middle(&sight)) as i32);
+/// Chooses the option with this value in a `select`.
+pub(crate) fn choose(select: &NodeRef, value: &str) {
+    if let Some(select) = select.cast::<web_sys::HtmlSelectElement>() {
+        select.set_value(value);
+    }
 }
 
 /// Scrolls a row sideways until the element with this `id` is visible, with a part of its

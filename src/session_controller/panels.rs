@@ -1,9 +1,10 @@
-//! Reads the data of the panels and the timeline from the session.
+//! Reads the data of the view, the panels and the timeline from the session.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab_core::explain::view::FeedItem;
+use lab_core::explain::subjects::{Subject, View};
+use lab_core::explain::view::{FeedItem, StageView};
 
 use super::{PANEL_MS, SessionController};
 use crate::panels::{Explanation, PanelContent, PanelOptions, Tab};
@@ -49,6 +50,31 @@ impl SessionController {
         self.panels.open = tab.map(|tab| self.read_panel(tab));
     }
 
+    /// Reads the data of a view, which is updated from then on.
+    pub(crate) fn show_view(&mut self, view: View) {
+        if self.view != view {
+            self.view = view;
+            self.stage = Rc::new(self.session.stage());
+            self.refresh_panels();
+        }
+    }
+
+    /// The cluster and the subject to draw. Views with much text follow the pace of the panels.
+    pub(crate) fn to_draw(&self) -> (&Rc<StageView>, &Subject) {
+        (if self.view == View::Cluster { &self.stage } else { &self.panels.stage }, &self.subject)
+    }
+
+    /// Gives screen readers a caption, unless they have just had one. Returns whether it is new.
+    pub(crate) fn announce(&mut self, caption: &str) -> bool {
+        let is_due = self.announce_due_ms <= 0.0 || !self.is_running();
+        let is_new = is_due && self.announcement != caption;
+        if is_new {
+            caption.clone_into(&mut self.announcement);
+            self.announce_due_ms = ANNOUNCE_MS;
+        }
+        is_new
+    }
+
     /// Changes what the open panel shows.
     pub(crate) fn set_panel_options(&mut self, options: PanelOptions) {
         self.panels.options = options;
@@ -81,22 +107,15 @@ impl SessionController {
     pub(super) fn refresh_panels(&mut self) {
         self.panels_due_ms = PANEL_MS;
         self.panels_are_behind = false;
-        self.panels.stage = Rc::new(self.session.stage());
+        self.panels.stage = self.stage.clone();
+        self.subject = self.session.views().subject(self.view);
         self.panels.end = self.session.end();
-        let may_announce = self.announce_due_ms <= 0.0 || !self.is_running();
-        if may_announce
-            && let sentence = self.stage.diagnosis.to_string()
-            && self.announcement != sentence
-        {
-            self.announcement = sentence;
-            self.announce_due_ms = ANNOUNCE_MS;
-        }
         if !self.session.needs_time() {
             self.clock.rest();
         }
         self.panels.feed = self.session.told_in_all().into();
         let (drawn, end) = (self.timeline.end, self.panels.end);
-        // While time runs, a longer timeline is drawn anew only if the difference can be seen.
+        // While time runs, a longer timeline is drawn again only if the difference can be seen.
         if !self.is_running() || end < drawn || end - drawn > drawn / PIXELS {
             self.timeline.feed = self.panels.feed.clone();
             self.timeline.end = end;

@@ -8,7 +8,8 @@ use std::f64::consts::{PI, TAU};
 use lab_core::explain::facts::Content;
 use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
 use picture::flight::{Place, message_unit, place};
-use picture::geometry::{Arc, Layout, Point, share};
+use picture::geometry::{Arc, Point, share};
+use picture::layout::{Detail, Layout};
 use picture::words::px;
 use web_sys::CanvasRenderingContext2d;
 use yew::NodeRef;
@@ -47,7 +48,7 @@ impl Palette {
             none: paint::property("--term-none"),
             paper: paint::property("--paper"),
             on_term: paint::property("--on-term"),
-            line: paint::property("--line"),
+            line: paint::property("--line-strong"),
             bad: paint::property("--bad"),
             accent: paint::property("--accent"),
         }
@@ -108,16 +109,16 @@ impl Painter {
         self.mark_lost(layout, &view.flights, now);
         let Some(context) = paint::begin(canvas, layout.size()) else { return };
         let palette = self.palette.get_or_insert_with(Palette::read);
-        let pen = Pen { context: &context, palette, unit: message_unit(layout) };
+        let pen = Pen { context: &context, palette, layout, unit: message_unit(layout) };
         for node in &view.nodes {
-            if let Some(timer) = node.timer {
+            if let Some((timer, at)) = node.timer.zip(layout.find(node.id)) {
                 let left = 1.0 - share(timer.start_micros, timer.end_micros, now);
-                pen.timer(layout.node(node.id), layout.radius, left, palette.term(node.term));
+                pen.timer(at, layout.radius, left, pen.colour(node.term));
                 // Starting an election resets the timer, so its start is the election's start.
                 let asks = matches!(node.role, Role::PreCandidate | Role::Candidate);
                 let age = (now - timer.start_micros as f64) / PULSE_MICROS;
                 if asks && (0.0..1.0).contains(&age) {
-                    pen.pulse(layout.node(node.id), layout.radius, age, palette.term(node.term));
+                    pen.pulse(at, layout.radius, age, pen.colour(node.term));
                 }
             }
         }
@@ -126,7 +127,7 @@ impl Painter {
             if let Place::Flying(_) = place(layout, flight, now) {
                 let way = layout.arc(flight.from, flight.to);
                 let share = share(flight.sent_micros, flight.arrives_micros, now);
-                pen.tail(way, share, palette.term(flight.term));
+                pen.tail(way, share, pen.colour(flight.term));
             }
         }
         for flight in &view.flights {
@@ -142,7 +143,7 @@ impl Painter {
         }
         for lost in &view.lost {
             let age = now - lost.at_micros as f64;
-            if (0.0..CROSS_MICROS).contains(&age) {
+            if (0.0..CROSS_MICROS).contains(&age) && layout.has_link(lost.from, lost.to) {
                 pen.cross(layout.arc(lost.from, lost.to).at(LOST_AT));
             }
         }
@@ -171,15 +172,27 @@ impl Painter {
 struct Pen<'a> {
     context: &'a CanvasRenderingContext2d,
     palette: &'a Palette,
+    layout: &'a Layout,
     /// Half the width of a small message.
     unit: f64,
 }
 
 impl Pen<'_> {
+    /// The colour of a term. A picture without terms has one colour for all.
+    fn colour(&self, term: u64) -> &str {
+        if self.layout.detail == Detail::Terms {
+            self.palette.term(term)
+        } else {
+            &self.palette.accent
+        }
+    }
+
     fn timer(&self, at: Point, radius: f64, left: f64, colour: &str) {
-        self.context.set_line_width((radius * 0.085).max(2.0));
+        self.context.set_line_width(self.layout.ring_width());
         self.context.set_line_cap("round");
+        self.context.set_global_alpha(0.55);
         self.ring(at, radius, 1.0, &self.palette.line);
+        self.context.set_global_alpha(1.0);
         if left > 0.0 {
             self.ring(at, radius, left, colour);
         }
@@ -196,7 +209,7 @@ impl Pen<'_> {
         self.context.begin_path();
         self.context.set_stroke_style_str(colour);
         // `arc` fails only for a negative radius, and radii are clamped.
-        let _ = self.context.arc(at.x, at.y, radius * 1.17, -PI / 2.0, -PI / 2.0 + TAU * left);
+        let _ = self.context.arc(at.x, at.y, radius, -PI / 2.0, -PI / 2.0 + TAU * left);
         self.context.stroke();
     }
 
@@ -227,7 +240,7 @@ impl Pen<'_> {
     }
 
     fn flight(&self, flight: &FlightView, at: Point) {
-        let colour = self.palette.term(flight.term);
+        let colour = self.colour(flight.term);
         self.context.set_fill_style_str(colour);
         self.context.set_stroke_style_str(colour);
         self.context.set_line_width(2.0);

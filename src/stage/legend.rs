@@ -3,95 +3,59 @@
 use catalogue::t;
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-pub(super) struct LegendProps {
-    /// Whether the legend starts open.
-    pub(super) open: bool,
-}
+/// A circle with radius 4 in the middle of a sign.
+const DOT: &str = "M6 7a4 4 0 1 0 8 0a4 4 0 1 0-8 0Z";
+/// A circle that fills a sign.
+const DISC: &str = "M4 7a6 6 0 1 0 12 0a6 6 0 1 0-12 0Z";
+const BLOCK: &str = "M2 2h16v10H2Z";
+const DIAMOND: &str = "M10 1.5 15.5 7 10 12.5 4.5 7Z";
 
-#[component]
-pub(super) fn Legend(props: &LegendProps) -> Html {
-    let sign = |name: String, shapes: Html| {
-        html! {
-            <li>
-                <svg viewBox="0 0 20 14" width="20" height="14" aria-hidden="true">{ shapes }</svg>
-                { name }
-            </li>
-        }
-    };
+/// The legend, folded behind a question mark.
+pub(super) fn legend() -> Html {
+    let nodes = [
+        ("full", DISC, t!("legend-leader")),
+        ("ring", "M10 1a6 6 0 1 1-6 6", t!("legend-ring")),
+        ("full", BLOCK, t!("legend-committed")),
+        ("dashed", BLOCK, t!("legend-pending")),
+    ];
+    let messages = [
+        ("full", DOT, t!("legend-heartbeat")),
+        ("full", "M4 3h12v8H4Z", t!("legend-entries")),
+        ("outline", DOT, t!("legend-reply")),
+        ("outline", DIAMOND, t!("legend-vote-request")),
+        ("full", DIAMOND, t!("legend-vote")),
+        ("outline", "M10 1.5 15.5 7 10 12.5 4.5 7ZM7 10 13 4", t!("legend-vote-refused")),
+        ("full", "M5 4h9v9H5ZM8 1h9v9h-1.500V2.500H8Z", t!("legend-snapshot")),
+        ("lost", "M6 3 14 11M14 3 6 11", t!("legend-lost")),
+    ];
     html! {
-        <details class="legend" open={props.open}>
-            <summary>{ t!("legend-title") }</summary>
+        <details class="legend">
+            <summary title={t!("legend-title")}>
+                <span class="hidden-text">{ t!("legend-title") }</span>
+            </summary>
             <div class="legend-card">
-            { node_with_labels() }
-            <ul>
-                { sign(t!("legend-heartbeat"), html! {
-                    <circle class="full" cx="10" cy="7" r="4" />
-                }) }
-                { sign(t!("legend-entries"), html! {
-                    <rect class="full" x="1" y="1.5" width="18" height="11" rx="3" />
-                }) }
-                { sign(t!("legend-reply"), html! {
-                    <circle class="outline" cx="10" cy="7" r="4" />
-                }) }
-                { sign(t!("legend-vote-request"), html! {
-                    <path class="outline" d="M10 1.5 15.5 7 10 12.5 4.5 7Z" />
-                }) }
-                { sign(t!("legend-vote"), html! {
-                    <path class="full" d="M10 1 16 7 10 13 4 7Z" />
-                }) }
-                { sign(t!("legend-vote-refused"), html! {
-                    <>
-                        <path class="outline" d="M10 1.5 15.5 7 10 12.5 4.5 7Z" />
-                        <path class="outline" d="M7 10 13 4" />
-                    </>
-                }) }
-                { sign(t!("legend-snapshot"), html! {
-                    <>
-                        <rect class="outline" x="8" y="1" width="9" height="9" />
-                        <rect class="full" x="5" y="4" width="9" height="9" />
-                    </>
-                }) }
-                { sign(t!("legend-lost"), html! {
-                    <path class="lost" d="M6 3 14 11M14 3 6 11" />
-                }) }
-            </ul>
+                { signs(t!("legend-nodes"), &nodes) }
+                { signs(t!("legend-messages"), &messages) }
             </div>
         </details>
     }
 }
 
-/// A node with a label at each of its parts.
-fn node_with_labels() -> Html {
-    let label = |y: &'static str, from: &'static str, text: String| {
-        html! {
-            <>
-                <path class="legend-line" d={from} />
-                <text class="legend-label" x="92" {y}>
-                    // Every second piece is between backticks.
-                    for (place, piece) in text.split('`').enumerate() {
-                        <tspan class={(place % 2 == 1).then_some("legend-word")}>{ piece }</tspan>
-                    }
-                </text>
-            </>
-        }
-    };
+/// A list of signs, each with its class, its path and its meaning.
+fn signs(title: String, signs: &[(&'static str, &'static str, String)]) -> Html {
     html! {
-        <svg class="legend-node" viewBox="0 0 300 116" role="img" aria-label={t!("legend-node")}>
-            <g data-hue="1" aria-hidden="true">
-                <circle class="legend-track" cx="38" cy="46" r="31" />
-                <path class="legend-timer" d="M38 15A31 31 0 1 1 7 46" />
-                <circle class="legend-disc" cx="38" cy="46" r="25" />
-                <text class="legend-name" x="38" y="51">{ "n1" }</text>
-                <rect class="legend-tag" x="50" y="13" width="25" height="16" rx="8" />
-                <text class="legend-term" x="62.500" y="24.500">{ "t2" }</text>
-                <rect class="legend-cell" x="18" y="86" width="18" height="18" rx="4" />
-                <rect class="legend-cell" data-open="" x="40" y="86" width="18" height="18" rx="4" />
-                { label("25", "M77 21H88", t!("legend-term")) }
-                { label("50", "M70 46H88", t!("legend-ring")) }
-                { label("75", "M56 64 74 71H88", t!("legend-disc")) }
-                { label("100", "M60 96H88", t!("legend-log")) }
-            </g>
-        </svg>
+        <>
+            <p>{ title }</p>
+            <ul>
+                for (class, path, meaning) in signs {
+                    <li>
+                        <svg viewBox="0 0 20 14" width="20" height="14" aria-hidden="true">
+                            <path class={*class} d={*path} />
+                        </svg>
+                        { meaning }
+                    </li>
+                }
+            </ul>
+        </>
     }
 }

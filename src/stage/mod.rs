@@ -2,6 +2,7 @@
 //! on a canvas between them ([`canvas`]).
 
 pub(crate) mod canvas;
+pub(crate) mod head;
 mod legend;
 mod pointing;
 pub(crate) mod popup;
@@ -10,18 +11,17 @@ use std::rc::Rc;
 
 use catalogue::t;
 use lab_core::explain::view::StageView;
-use picture::geometry::{Layout, Size};
+use picture::layout::Detail;
 use picture::menu::{self, Target};
-use picture::{ClusterPicture, StageAction, words};
+use picture::{ClusterPicture, Drawing, StageAction, words};
 use yew::prelude::*;
 
-use self::legend::Legend;
 use self::pointing::use_pointer;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct StageProps {
     pub(crate) view: Rc<StageView>,
-    pub(crate) size: Size,
+    pub(crate) drawing: Rc<Drawing>,
     /// The message selected by keyboard.
     pub(crate) selected: Option<u64>,
     /// The element whose size is measured.
@@ -32,8 +32,8 @@ pub(crate) struct StageProps {
 
 #[component]
 pub(crate) fn Stage(props: &StageProps) -> Html {
-    let StageProps { view, size, selected, host, canvas, on_action } = props;
-    let layout = Layout::of(view, *size);
+    let StageProps { view, drawing, selected, host, canvas, on_action } = props;
+    let layout = drawing.layout;
     let pointer = use_pointer(view, layout, host, on_action);
     html! {
         <div
@@ -45,13 +45,21 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             onpointerleave={pointer.onpointerleave}
             oncontextmenu={pointer.oncontextmenu}
         >
-            <ClusterPicture {view} size={*size} on_action={pointer.on_action}>
+            <ClusterPicture {view} {drawing} on_action={pointer.on_action}>
                 <canvas ref={canvas} class="stage-canvas" aria-hidden="true" />
             </ClusterPicture>
             { pointer.overlay }
-            { flights_button(view, *selected, on_action) }
-            <Legend open={size.width >= 700.0 && size.height >= 540.0} />
-            if layout.is_roomy() && view.nodes.len() > 1 {
+            if !drawing.description.is_empty() {
+                <p class="hidden-text stage-description">{ &drawing.description }</p>
+            }
+            if layout.detail >= Detail::Messages {
+                { flights_button(view, *selected, on_action) }
+            }
+            if layout.detail == Detail::Terms
+                && layout.is_roomy()
+                && view.nodes.len() > 1
+                && view.sides.is_empty()
+            {
                 <p class="usual-link">{ usual_link(view) }</p>
             }
         </div>

@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use lab_core::explain::view::StageView;
 use picture::StageAction;
-use picture::geometry::{Layout, Point};
+use picture::geometry::Point;
+use picture::layout::Layout;
 use picture::parts::{Part, explain, part_at};
 use picture::words::px;
 use yew::prelude::*;

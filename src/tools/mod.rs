@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use self::partition::Partition;
 use crate::app::action::Action;
+use crate::transport::{Stepping, TimeControls, TimeTools};
 
 /// Maximum number of nodes.
 const NODES_MAX: u8 = 7;
@@ -20,8 +21,11 @@ const TITLE_LINE_MAX: usize = 48;
 /// The state that the tools show.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ToolsState {
-    /// Whether to hide the tools that resize or partition the cluster.
-    pub(crate) simple: bool,
+    /// Whether Undo, Redo and Reset are among the tools, and not beside the timeline.
+    pub(crate) has_history: bool,
+    /// The controls for time that are among the tools.
+    pub(crate) time: TimeControls,
+    pub(crate) stepping: Stepping,
     /// Number of nodes, including those that were removed.
     pub(crate) nodes: u8,
     /// The members of the cluster.
@@ -47,6 +51,44 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
     let ToolsProps { state, on_action } = props;
     let run = |line: String| on_action.reform(move |_: MouseEvent| Action::Run(line.clone()));
     let is_size = |count: u8| usize::from(count) == state.roster.ids.len();
+    html! {
+        <div class="tools" role="group" aria-label={t!("tools-name")}>
+            <div class="segments" role="group" aria-label={t!("tools-nodes-explained")}>
+                <span class="segments-name" aria-hidden="true">{ t!("tools-nodes") }</span>
+                for count in 1..=NODES_MAX {
+                    <button
+                        type="button"
+                        aria-pressed={is_size(count).to_string()}
+                        aria-label={t!("tools-node-count", count)}
+                        onclick={run(format!("nodes {count}"))}
+                    >
+                        { count }
+                    </button>
+                }
+            </div>
+            if state.nodes < NODES_MAX {
+                { add_node_button(words::node(state.nodes + 1), on_action) }
+            }
+            <Partition roster={state.roster.clone()} {on_action} />
+            <button
+                type="button"
+                class="button"
+                aria-disabled={(!state.any_cut).then_some("true")}
+                onclick={state.any_cut.then(|| run("heal".to_owned()))}
+            >
+                { icon(icon::HEAL) }
+                <span class="tool-name">{ t!("tools-heal") }</span>
+            </button>
+            <TimeTools controls={state.time} stepping={state.stepping} {on_action} />
+            if state.has_history {
+                { history(state, on_action) }
+            }
+        </div>
+    }
+}
+
+/// Undo, Redo and Reset.
+pub(crate) fn history(state: &ToolsState, on_action: &Callback<Action>) -> Html {
     let undo = match &state.undo_line {
         _ if state.undoes_playback => t!("tools-undo-playback"),
         Some(line) if line == Session::OPENED => t!("tools-undo-opening"),
@@ -61,50 +103,18 @@ pub(crate) fn Tools(props: &ToolsProps) -> Html {
     let undo_action = (state.undoes_playback || state.undo_line.is_some()).then_some(Action::Undo);
     let redo_action = state.redo_line.is_some().then_some(Action::Redo);
     html! {
-        <div class="tools" role="group" aria-label={t!("tools-name")}>
-            if !state.simple {
-                <div class="segments" role="group" aria-label={t!("tools-nodes-explained")}>
-                    <span class="segments-name" aria-hidden="true">{ t!("tools-nodes") }</span>
-                    for count in 1..=NODES_MAX {
-                        <button
-                            type="button"
-                            aria-pressed={is_size(count).to_string()}
-                            aria-label={t!("tools-node-count", count)}
-                            onclick={run(format!("nodes {count}"))}
-                        >
-                            { count }
-                        </button>
-                    }
-                </div>
-                if state.nodes < NODES_MAX {
-                    { add_node_button(words::node(state.nodes + 1), on_action) }
-                }
-                <Partition roster={state.roster.clone()} {on_action} />
-            }
-            if !state.simple || state.any_cut {
-                <button
-                    type="button"
-                    class="button"
-                    aria-disabled={(!state.any_cut).then_some("true")}
-                    onclick={state.any_cut.then(|| run("heal".to_owned()))}
-                >
-                    { icon(icon::HEAL) }
-                    <span class="tool-name">{ t!("tools-heal") }</span>
-                </button>
-            }
-            <div class="tools-end">
-                { history_button(undo, icon::UNDO, undo_action, on_action) }
-                { history_button(redo, icon::REDO, redo_action, on_action) }
-                <button
-                    type="button"
-                    class="button"
-                    title={t!("tools-reset-explained")}
-                    onclick={on_action.reform(|_| Action::Reset)}
-                >
-                    { icon(icon::RESET) }
-                    <span class="tool-name">{ t!("tools-reset") }</span>
-                </button>
-            </div>
+        <div class="tools-end">
+            { history_button(undo, icon::UNDO, undo_action, on_action) }
+            { history_button(redo, icon::REDO, redo_action, on_action) }
+            <button
+                type="button"
+                class="button"
+                title={t!("tools-reset-explained")}
+                onclick={on_action.reform(|_| Action::Reset)}
+            >
+                { icon(icon::RESET) }
+                <span class="tool-name">{ t!("tools-reset") }</span>
+            </button>
         </div>
     }
 }

@@ -1,25 +1,30 @@
-//! Contents of the timeline, in per cent of its length: bands for terms, marks for events.
+//! Contents of the timeline, in per cent of its length: bands for leaders, marks for events.
 
 use catalogue::t;
 use lab_core::explain::view::{FeedItem, Mark};
 
 use crate::session_controller::feed::Feed;
+use picture::layout::Detail;
 use picture::words;
 
 /// Minimum distance between two marks of one kind. Closer ones are left out.
 const MARK_DISTANCE_MIN: f64 = 0.6;
 /// Minimum width of a band that is drawn.
 const BAND_WIDTH_MIN: f64 = 0.08;
+/// Width of a letter in a band's label, with a little to spare.
+const LETTER_PX: f64 = 5.9;
 /// Maximum distance between the pointer and an event, as a part of the timeline.
 const POINTER_DISTANCE_MAX: f64 = 0.008;
 
-/// The events of one leader's term.
+/// The events under one leader, or without any.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Band {
     pub(crate) start: f64,
     pub(crate) width: f64,
-    pub(crate) term: u64,
-    pub(crate) text: String,
+    /// The leader and its term; `None` if no leader can commit.
+    pub(crate) leader: Option<(u8, u64)>,
+    /// Its duration, once it has ended.
+    pub(crate) micros: Option<u64>,
 }
 
 /// A mark for an event.
@@ -54,6 +59,7 @@ pub(crate) struct MarkIndex {
     feed: Feed,
     /// Places in the feed, for each of [`KINDS`].
     ticks: [Vec<usize>; KINDS.len()],
+    /// Places at which the working leader changes.
     leaders: Vec<usize>,
 }
 
@@ -68,7 +74,8 @@ impl MarkIndex {
             let mut kinds = KINDS.iter().zip(&mut self.ticks);
             if let Some((_, places)) = kinds.find(|((mark, _), _)| *mark == item.mark) {
                 places.push(place);
-            } else if item.mark == Mark::Leader {
+            }
+            if item.leader != self.leaders.last().and_then(|last| feed.get(*last)?.leader) {
                 self.leaders.push(place);
             }
         }
@@ -81,25 +88,18 @@ pub(crate) fn chart(index: &MarkIndex, end: u64) -> Chart {
     let feed = &index.feed;
     let per_cent = |seq: u64| 100.0 * seq as f64 / end.max(1) as f64;
     let mut chart = Chart::default();
-    let mut leaders = index.leaders.iter().filter_map(|place| feed.get(*place)).peekable();
-    while let Some(item) = leaders.next() {
-        let until = leaders.peek().map_or(end, |next| next.seq);
-        let width = per_cent(until) - per_cent(item.seq);
+    let mut changes = index.leaders.iter().filter_map(|place| feed.get(*place));
+    // A run starts without a leader.
+    let mut current = Some((0, 0, None));
+    while let Some((seq, at_micros, leader)) = current {
+        let next = changes.next();
+        current = next.map(|item| (item.seq, item.at_micros, item.leader));
+        let width = per_cent(next.map_or(end, |next| next.seq)) - per_cent(seq);
         // Bands too narrow to see would only make the picture large.
-        if width < BAND_WIDTH_MIN && leaders.peek().is_some() {
-            continue;
+        if width >= BAND_WIDTH_MIN || (next.is_none() && width > 0.0) {
+            let micros = next.map(|next| next.at_micros - at_micros);
+            chart.bands.push(Band { start: per_cent(seq), width, leader, micros });
         }
-        let leader = item.node.map(words::node).unwrap_or_default();
-        chart.bands.push(Band {
-            start: per_cent(item.seq),
-            width,
-            term: item.term,
-            text: match width {
-                wide if wide > 22.0 => t!("timeline-band", term = item.term, leader),
-                narrow if narrow > 6.0 => t!("timeline-band-short", term = item.term),
-                _ => String::new(),
-            },
-        });
     }
     let position = |place: &usize| feed.get(*place).map_or(0.0, |item| per_cent(item.seq));
     for ((mark, kind), places) in KINDS.into_iter().zip(&index.ticks) {
@@ -110,6 +110,33 @@ pub(crate) fn chart(index: &MarkIndex, end: u64) -> Chart {
         }
     }
     chart
+}
+
+impl Band {
+    /// The longest label that fits, on a timeline of `timeline_px`. `detail` says whether to name terms.
+    pub(crate) fn label(&self, timeline_px: u32, detail: Detail) -> String {
+        let letters = (self.width / 100.0 * f64::from(timeline_px) / LETTER_PX) as usize;
+        if letters < 2 {
+            return String::new();
+        }
+        let labels = match (self.leader, self.micros.map(sim::span)) {
+            (Some((node, term)), _) => {
+                let leader = words::node(node);
+                let long = (detail == Detail::Terms).then(|| t!("timeline-band", term, leader));
+                [long, Some(t!("timeline-band-short", leader)), Some(leader)]
+            }
+            (None, time) => [
+                time.as_ref().map(|time| t!("timeline-gap-for", time)),
+                Some(t!("timeline-gap")),
+                time,
+            ],
+        };
+        labels
+            .into_iter()
+            .flatten()
+            .find(|label| label.chars().count() <= letters)
+            .unwrap_or_default()
+    }
 }
 
 /// The approximate time of event `seq`, and the event of the feed next to it.
@@ -147,6 +174,7 @@ mod tests {
             term,
             fact: Fact::LineRan { line: "heal".into() },
             cause: None,
+            leader: Some((4, term)).filter(|_| term > 0),
         })
     }
 
@@ -166,20 +194,25 @@ mod tests {
             (bands.len(), ticks.iter().map(|tick| (tick.kind, tick.at)).collect::<Vec<_>>())
         };
         items.extend([item(30, Mark::Fault, 1), item(40, Mark::Leader, 2)]);
-        assert_eq!(drawn(&items), (2, vec![("commit", 20.0), ("fault", 30.0)]));
+        assert_eq!(drawn(&items), (3, vec![("commit", 20.0), ("fault", 30.0)]));
         items.truncate(2);
         items.push(item(50, Mark::Commit, 1));
-        assert_eq!(drawn(&items), (1, vec![("commit", 20.0), ("commit", 50.0)]));
-        assert_eq!(drawn(&[]), (0, vec![]));
+        assert_eq!(drawn(&items), (2, vec![("commit", 20.0), ("commit", 50.0)]));
+        assert_eq!(drawn(&[]), (1, vec![]));
     }
 
     #[test]
-    fn a_band_ends_at_the_next_leader() {
-        let feed = vec![item(20, Mark::Leader, 1), item(60, Mark::Leader, 3)].into();
-        let bands = chart(&index(&feed), 100).bands;
-        let spans: Vec<_> = bands.iter().map(|band| (band.start, band.width, band.term)).collect();
-        assert_eq!(spans, [(20.0, 40.0, 1), (60.0, 40.0, 3)]);
-        assert_eq!(bands[0].text, "term 1 · n4");
+    fn shows_the_time_without_a_leader_between_two_leaders() {
+        let feed =
+            vec![item(5, Mark::Leader, 1), item(40, Mark::Fault, 0), item(70, Mark::Leader, 3)];
+        let bands = chart(&index(&feed.into()), 100).bands;
+        assert_eq!(bands.iter().map(|band| band.start).collect::<Vec<_>>(), [0.0, 5.0, 40.0, 70.0]);
+        let labels =
+            |width, detail| bands.iter().map(|it| it.label(width, detail)).collect::<Vec<_>>();
+        let long = ["", "n4 leads term 1", "no leader for 30 µs", "n4 leads term 3"];
+        assert_eq!(labels(400, Detail::Terms), long);
+        assert_eq!(labels(400, Detail::Nodes)[1], "n4 leads");
+        assert_eq!(labels(120, Detail::Terms), ["", "n4", "30 µs", "n4"]);
     }
 
     #[test]

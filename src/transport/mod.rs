@@ -8,15 +8,15 @@ use catalogue::{Arg, t};
 use lab_core::clock::{self, SPEEDS, STORY};
 use lab_core::session::OtherFuture;
 use picture::icon::{self, filled_icon, icon};
+use picture::layout::Detail;
 use picture::words;
 use yew::prelude::*;
 
-use self::replay::Replay;
+pub(crate) use self::replay::replay;
 use self::timeline::Timeline;
 use crate::app::action::Action;
 use crate::platform::dom;
 use crate::session_controller::feed::Feed;
-use crate::session_controller::solution::Caption;
 
 /// The current time and how it passes.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,18 +24,34 @@ pub(crate) struct TimeState {
     pub(crate) playing: bool,
     /// Whether time runs faster than chosen, for a command that waits.
     pub(crate) hurries: bool,
+    pub(crate) stepping: Stepping,
+    pub(crate) now_micros: u64,
+    /// The current event.
+    pub(crate) seq: u64,
+    /// The last event of the timeline.
+    pub(crate) end: u64,
+}
+
+/// The state of the controls for steps and speed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stepping {
+    /// Whether there is no earlier event.
+    pub(crate) at_start: bool,
     /// Whether a broken safety property has stopped the run.
     pub(crate) stopped: bool,
     /// The chosen speed, as an index into [`SPEEDS`].
     pub(crate) speed: usize,
     /// Virtual over real time, measured at the fastest speed.
     pub(crate) measured_speed: Option<u64>,
-    pub(crate) now_micros: u64,
-    /// The current event.
-    pub(crate) seq: u64,
-    /// The last event of the timeline.
-    pub(crate) end: u64,
-    pub(crate) other: Option<OtherFuture>,
+}
+
+/// Which controls for time a place has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct TimeControls {
+    /// The buttons for single steps.
+    pub(crate) steps: bool,
+    /// The choice of a speed.
+    pub(crate) speed: bool,
 }
 
 /// The events on the timeline. They are updated less often than the current time.
@@ -50,83 +66,79 @@ pub(crate) struct TimelineData {
 pub(crate) struct TransportProps {
     pub(crate) time: TimeState,
     pub(crate) timeline: TimelineData,
-    /// Whether to leave out single steps and the speed.
-    pub(crate) simple: bool,
-    /// The line that is played, if any.
-    pub(crate) caption: Option<Caption>,
+    pub(crate) controls: TimeControls,
+    /// How much of Raft the picture shows.
+    pub(crate) detail: Detail,
     pub(crate) on_action: Callback<Action>,
+    /// Buttons at the end of the bar.
+    pub(crate) children: Html,
 }
 
 #[component]
 pub(crate) fn Transport(props: &TransportProps) -> Html {
-    let TransportProps { time, timeline, simple, caption, on_action } = props;
-    let playing = time.playing;
+    let TransportProps { time, timeline, controls, detail, on_action, children } = props;
+    let (playing, stepping) = (time.playing, time.stepping);
     let moment = words::seconds(time.now_micros);
     let play = if playing { t!("transport-pause") } else { t!("transport-play") };
     html! {
-        <>
-            <div class="transport" role="group" aria-label={t!("transport-name")}>
-                <button
-                    type="button"
-                    class="play"
-                    aria-label={play.clone()}
-                    title={play}
-                    disabled={time.stopped}
-                    onclick={on_action.reform(move |_| Action::Play(!playing))}
-                >
-                    { filled_icon(if playing { icon::PAUSE } else { icon::PLAY }) }
-                </button>
-                if !playing && !time.stopped {
-                    <span class="paused">{ t!("transport-paused") }</span>
-                }
-                if let Some(caption) = caption {
-                    <Replay caption={caption.clone()} {on_action} />
-                } else {
-                    if !simple {
-                        <Steps at_start={time.seq == 0} stopped={time.stopped} {on_action} />
-                        <SpeedChoice
-                            speed={time.speed}
-                            measured={time.measured_speed}
-                            {on_action}
-                        />
-                    }
-                    <Timeline
-                        seq={time.seq}
-                        end={time.end}
-                        moment={moment.clone()}
-                        data={timeline.clone()}
-                        {on_action}
-                    />
-                    <div class="moment">
-                        <span class="moment-time">{ moment }</span>
-                        <span class="moment-event">
-                            { if time.hurries {
-                                t!("transport-hurrying")
-                            } else {
-                                t!("transport-event", number = Arg::Count(time.seq))
-                            } }
-                        </span>
-                    </div>
-                }
+        <div class="transport" role="group" aria-label={t!("transport-name")}>
+            <button
+                type="button"
+                class="play"
+                aria-label={play.clone()}
+                title={play}
+                disabled={stepping.stopped}
+                onclick={on_action.reform(move |_| Action::Play(!playing))}
+            >
+                { filled_icon(if playing { icon::PAUSE } else { icon::PLAY }) }
+            </button>
+            <TimeTools controls={*controls} {stepping} {on_action} />
+            <Timeline
+                seq={time.seq}
+                end={time.end}
+                moment={moment.clone()}
+                data={timeline.clone()}
+                detail={*detail}
+                is_paused={!playing && !stepping.stopped}
+                {on_action}
+            />
+            <div class="moment">
+                <span class="moment-time">{ moment }</span>
+                <span class="moment-event">
+                    { if time.hurries {
+                        t!("transport-hurrying")
+                    } else {
+                        t!("transport-event", number = Arg::Count(time.seq))
+                    } }
+                </span>
             </div>
-            if let Some(other) = time.other {
-                { other_timeline(other, on_action) }
-            }
-        </>
+            { children.clone() }
+        </div>
     }
 }
 
 #[derive(Properties, PartialEq)]
-struct StepsProps {
-    at_start: bool,
-    stopped: bool,
-    on_action: Callback<Action>,
+pub(crate) struct TimeToolsProps {
+    pub(crate) controls: TimeControls,
+    pub(crate) stepping: Stepping,
+    pub(crate) on_action: Callback<Action>,
+}
+
+/// The controls for steps and speed, as far as they are wanted.
+#[component]
+pub(crate) fn TimeTools(props: &TimeToolsProps) -> Html {
+    let TimeToolsProps { controls, stepping, on_action } = props;
+    html! {
+        <>
+            { controls.steps.then(|| steps(stepping, on_action)) }
+            { controls.speed.then(|| speed_choice(stepping, on_action)) }
+        </>
+    }
 }
 
 /// Buttons for single steps, back and forward.
-#[component]
-fn Steps(props: &StepsProps) -> Html {
-    let StepsProps { at_start, stopped, on_action } = props;
+fn steps(stepping: &Stepping, on_action: &Callback<Action>) -> Html {
+    let Stepping { at_start, stopped, .. } = stepping;
     let button = |name: String, path: &'static str, disabled: bool, action: Action| {
         html! {
             <button
@@ -152,19 +164,9 @@ fn Steps(props: &StepsProps) -> Html {
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct SpeedProps {
-    /// The chosen speed, as an index into [`SPEEDS`].
-    speed: usize,
-    /// Virtual over real time, measured at the fastest speed.
-    measured: Option<u64>,
-    on_action: Callback<Action>,
-}
-
 /// The choice of a speed.
-#[component]
-fn SpeedChoice(props: &SpeedProps) -> Html {
-    let SpeedProps { speed, measured, on_action } = props;
+fn speed_choice(stepping: &Stepping, on_action: &Callback<Action>) -> Html {
+    let Stepping { speed, measured_speed: measured, .. } = stepping;
     let onchange = on_action.reform(|event: Event| {
         // Each option's value is the `id` of its speed.
         Action::SetSpeed(clock::speed_named(&dom::value(&event)).unwrap_or(STORY))
@@ -184,7 +186,7 @@ fn SpeedChoice(props: &SpeedProps) -> Html {
 }
 
 /// Says that there is a second timeline, with a button that switches to it.
-fn other_timeline(other: OtherFuture, on_action: &Callback<Action>) -> Html {
+pub(crate) fn other_timeline(other: OtherFuture, on_action: &Callback<Action>) -> Html {
     html! {
         <div class="parted">
             { icon(icon::FORK) }

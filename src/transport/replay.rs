@@ -1,4 +1,4 @@
-//! The current line of a solution or example. It replaces the timeline during playback.
+//! The current line of a solution or example. It is shown during playback.
 
 use catalogue::t;
 use picture::icon::{self, filled_icon};
@@ -7,17 +7,11 @@ use yew::prelude::*;
 use crate::app::action::Action;
 use crate::session_controller::solution::Caption;
 
-#[derive(Properties, PartialEq)]
-pub(super) struct ReplayProps {
-    pub(super) caption: Caption,
-    pub(super) on_action: Callback<Action>,
-}
-
-#[component]
-pub(super) fn Replay(props: &ReplayProps) -> Html {
-    let ReplayProps { caption: Caption { comment, line, answer }, on_action } = props;
+/// The line with its comment and answer, and a button that plays it again.
+pub(crate) fn replay(caption: &Caption, on_action: &Callback<Action>) -> Html {
+    let Caption { comment, line, answer } = caption;
     html! {
-        <>
+        <div class="replay">
             <button
                 type="button"
                 class="button"
@@ -39,6 +33,6 @@ pub(super) fn Replay(props: &ReplayProps) -> Html {
                     }
                 </p>
             </div>
-        </>
+        </div>
     }
 }

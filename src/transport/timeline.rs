@@ -1,13 +1,16 @@
-//! The timeline: bands for terms, marks for events, and a slider over them that goes to any event.
+//! The timeline: bands for leaders, marks for events, and a slider over them that goes to any event.
 
 use catalogue::{Arg, t};
 use lab_core::explain::view::Mark;
 use yew::prelude::*;
 
 use super::TimelineData;
-use super::chart::{Band, Chart, MarkIndex, Tick, chart, near};
+use super::chart::{Chart, MarkIndex, Tick, chart, near};
 use crate::app::action::Action;
 use crate::platform::dom;
+use crate::platform::observe::SizeWatch;
+use picture::geometry::Size;
+use picture::layout::Detail;
 use picture::words::{self, Decimal};
 
 /// Width of the slider's thumb in pixels. The slider is wider than the picture by this.
@@ -20,12 +23,23 @@ pub(super) struct TimelineProps {
     /// The time of event `seq` as text.
     pub(super) moment: String,
     pub(super) data: TimelineData,
+    pub(super) detail: Detail,
+    pub(super) is_paused: bool,
     pub(super) on_action: Callback<Action>,
 }
 
 #[component]
 pub(super) fn Timeline(props: &TimelineProps) -> Html {
-    let TimelineProps { seq, end, moment, data, on_action } = props;
+    let TimelineProps { seq, end, moment, data, detail, is_paused, on_action } = props;
+    let (node, width_px) = (use_node_ref(), use_state_eq(|| 0));
+    {
+        let width_px = width_px.setter();
+        use_effect_with(node.clone(), move |node| {
+            let on_resize = move |size: Size| width_px.set(size.width as u32);
+            let watch = node.cast().and_then(|element| SizeWatch::new(&element, on_resize));
+            move || drop(watch)
+        });
+    }
     // Position of the pointer, from 0 to 1.
     let pointer = use_state(|| None::<f64>);
     let oninput = {
@@ -58,9 +72,9 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
     };
     let at = 100.0 * *seq as f64 / (*end).max(1) as f64;
     html! {
-        <div class="timeline" {onpointermove} {onpointerleave}>
+        <div ref={node} class="timeline" {onpointermove} {onpointerleave}>
             <svg class="timeline-picture" aria-hidden="true">
-                <Picture data={data.clone()} />
+                <Picture data={data.clone()} width_px={*width_px} detail={*detail} />
                 <rect
                     class="future"
                     x={per_cent(at)}
@@ -76,6 +90,9 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
                     { tooltip(share, data, *end) }
                 }
             </svg>
+            if *is_paused {
+                <span class="paused">{ t!("transport-paused") }</span>
+            }
             <input
                 type="range"
                 min="0"
@@ -99,6 +116,10 @@ fn tooltip(share: f64, data: &TimelineData, end: u64) -> Html {
     if let Some(micros) = micros {
         text.push_str(&format!(" · {}", words::span(micros / 10_000 * 10_000)));
     }
+    let before = data.feed.until(seq).checked_sub(1).and_then(|place| data.feed.get(place));
+    if before.is_none_or(|item| item.leader.is_none()) {
+        text.push_str(&format!(" · {}", t!("timeline-gap")));
+    }
     if let Some(event) = event {
         text.push_str(&format!(" · {}", words::cut(&event.fact.to_string(), 60)));
     }
@@ -119,6 +140,8 @@ fn tooltip(share: f64, data: &TimelineData, end: u64) -> Html {
 #[derive(Properties, PartialEq)]
 struct PictureProps {
     data: TimelineData,
+    width_px: u32,
+    detail: Detail,
 }
 
 /// Bands and marks. As a component, they are drawn when something happened and not at every frame.
@@ -139,18 +162,19 @@ fn Picture(props: &PictureProps) -> Html {
                 </svg>
             }
             // Without keys: with a rule switched off, a term can have two bands.
-            for Band { start, width, term, text } in bands {
+            for band in bands {
                 <svg
                     class="band"
-                    data-hue={words::hue(term)}
-                    x={per_cent(start)}
+                    data-hue={band.leader.map(|(_, term)| words::hue(term))}
+                    data-gap={band.leader.is_none().then_some("")}
+                    x={per_cent(band.start)}
                     y="12"
-                    width={per_cent(width)}
+                    width={per_cent(band.width)}
                     height="20"
                 >
                     <rect width="100%" height="100%" />
                     <rect class="band-edge" width="2" height="100%" />
-                    <text x="8" y="14">{ text }</text>
+                    <text x="50%" y="14">{ band.label(props.width_px, props.detail) }</text>
                 </svg>
             }
             if let Some(other) = other {

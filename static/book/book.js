@@ -422,9 +422,9 @@ document.addEventListener("keydown", (event) => {
 
 for (const hop of all("[data-hop]")) {
   hop.addEventListener("click", () => {
-    // On a narrow screen the terminal is behind its tab.
+    // In a small window the terminal may be behind its tab.
     const places = ["terminal-line", "tab-terminal", "lab"].map((id) => document.getElementById(id));
-    places.find((place) => place)?.focus();
+    places.find((place) => place && !place.closest("[hidden]"))?.focus();
   });
 }
 
@@ -470,6 +470,18 @@ async function showMeaning(event) {
   (await loaded(import("./glossary.js"), isClick))?.onWord(event, link);
 }
 for (const kind of ["pointerover", "focusin", "click"]) document.addEventListener(kind, showMeaning);
+
+/** @type {Promise<typeof import("./names.js") | null> | undefined} */
+let names;
+/** @param {PointerEvent} event */
+async function pointAtName(event) {
+  if (targetOf(event)?.closest(".prose, .current-goal")) names ??= loaded(import("./names.js"), false);
+  (await names)?.point(event);
+}
+if (view === "lesson") {
+  document.addEventListener("pointermove", pointAtName, { passive: true });
+  document.addEventListener("pointerdown", pointAtName, { passive: true });
+}
 
 // Browsers scroll only the cursor of a large field into view, and ignore margins: its end may lie under the footer.
 main.addEventListener("focusin", (event) => {

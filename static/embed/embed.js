@@ -5,7 +5,8 @@
   const fragment = /^#v\d/.test(location.hash) ? "" : location.hash.slice(1);
   const asked = new URLSearchParams(`${location.search.slice(1)}&${fragment}`);
   const PANELS = ["tools", "terminal", "keys", "logs", "events", "messages", "clients", "charts", "node", "settings", "none"];
-  const PARTS = ["diagnosis", "legend", "timeline", "terminal", "tabs", "tools", "link", "none"];
+  const VIEWS = ["cluster", "copies", "history", "seats", "disks", "availability", "clients"];
+  const PARTS = ["diagnosis", "views", "legend", "timeline", "terminal", "tabs", "tools", "link", "none"];
   const SPEEDS = ["story", "1/1000", "1/100", "1/50", "1/20", "1/10", "1/5", "1/2", "1", "3", "10", "100", "1000", "max"];
   const isWhole = (/** @type {string} */ value) => /^\d+$/.test(value);
   /**
@@ -17,6 +18,7 @@
     seed: [isWhole, "a whole number"],
     script: null,
     panel: PANELS,
+    view: VIEWS,
     speed: [(value) => SPEEDS.includes(value) || Number(value) > 0, `one of ${SPEEDS.join(", ")}`],
     theme: ["light", "dark"],
     paused: ["", "true", "false", "yes", "no", "1", "0", "paused"],
@@ -46,6 +48,7 @@
     seed: number("seed"),
     script: asked.has("script") ? asked.getAll("script").join("\n") : null,
     panel: asked.get("panel"),
+    view: asked.get("view"),
     speed: isSlow ? `1/${Math.round(1 / speed)}` : asked.get("speed"),
     paused: asked.has("paused") && !["false", "no", "0"].includes(asked.get("paused") ?? "") ? "yes" : null,
     task: asked.get("task"),
@@ -54,7 +57,7 @@
   };
   const root = document.documentElement;
   // The frame comes with a picture of the usual cluster: these begin with another one.
-  const isOther = fragment !== location.hash.slice(1) || ["nodes", "seed", "script", "story"].some((name) => asked.has(name));
+  const isOther = fragment !== location.hash.slice(1) || ["nodes", "seed", "script", "story", "view"].some((name) => asked.has(name));
   if (isOther) root.dataset.firstPicture = "hidden";
   const theme = asked.get("theme");
   if (theme === "light" || theme === "dark") root.dataset.theme = theme;

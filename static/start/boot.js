@@ -79,6 +79,18 @@ addEventListener("hashchange", () => {
 
 if (!isEmbedded) onChangeElsewhere(pageName(), () => host.program?.changedElsewhere());
 
+// A phone's keyboard covers the page without making it smaller. The style sheets fit the lab into what is left.
+function measureVisible() {
+  if (!visualViewport || isEmbedded) return;
+  const { height, offsetTop, scale } = visualViewport;
+  const isZoomed = scale > 1.01;
+  root.toggleAttribute("data-cramped", (isZoomed ? innerHeight : height) <= 560);
+  root.style.setProperty("--visible-height", isZoomed ? "" : `${height}px`);
+  root.style.setProperty("--visible-top", isZoomed ? "" : `${offsetTop}px`);
+}
+for (const kind of ["resize", "scroll"]) visualViewport?.addEventListener(kind, measureVisible);
+measureVisible();
+
 for (const island of all("body [data-lab]")) {
   // If the connection is lost later, readers can still save the lab as a file.
   island.addEventListener("pointerdown", () => void host.loadShare().catch(() => {}), { once: true, passive: true });

@@ -115,6 +115,7 @@ interface EmbedOptions {
   seed: number | null;
   script: string | null;
   panel: string | null;
+  view: string | null;
   speed: string | null;
   paused: string | null;
   task: string | null;

@@ -123,7 +123,7 @@ impl KeyIndex {
     }
 
     /// Current pair of the key.
-    fn current(&self) -> Option<&KeyValue> {
+    pub(crate) fn current(&self) -> Option<&KeyValue> {
         self.newest.last()?.1.change.pair()
     }
 

@@ -22,8 +22,8 @@ use crate::{
 /// - `index` has the same records by key. It can be rebuilt from `records`, which happens when a
 ///   saved store is loaded.
 /// - `leases` has the keys attached to each lease; they, too, follow from `records`.
-/// - `fingerprint` and `size` are sums over the records, so that neither [`Store::hash`] nor a
-///   quota check has to go through the whole store.
+/// - `fingerprint`, `size` and `live` are sums over the records, so that neither [`Store::hash`] nor
+///   a quota check has to go through the whole store.
 ///
 /// A clone costs a few reference counts. It shares everything that neither side changes afterwards.
 #[derive(Clone, Debug)]
@@ -35,6 +35,22 @@ pub struct Store {
     records: OrdMap<RevisionPair, Arc<Record>>,
     fingerprint: u64,
     size: u64,
+    pub(crate) live: Live,
+}
+
+/// Totals over the current pairs.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Live {
+    keys: u64,
+    size: u64,
+}
+
+impl Live {
+    /// Accounts for a change of one key. `None` means that the key doesn't exist.
+    pub(crate) fn replace(&mut self, old_size: Option<u64>, new_size: Option<u64>) {
+        self.keys = self.keys + u64::from(new_size.is_some()) - u64::from(old_size.is_some());
+        self.size = self.size + new_size.unwrap_or(0) - old_size.unwrap_or(0);
+    }
 }
 
 impl Store {
@@ -48,6 +64,7 @@ impl Store {
             records: OrdMap::new(),
             fingerprint: 0,
             size: 0,
+            live: Live::default(),
         }
     }
 
@@ -232,6 +249,26 @@ impl Store {
         self.size
     }
 
+    /// The part of [`Store::size`] that the current pairs take. Compaction can free the rest.
+    pub fn live_size(&self) -> u64 {
+        self.live.size
+    }
+
+    /// Number of keys that exist now.
+    pub fn key_count(&self) -> u64 {
+        self.live.keys
+    }
+
+    /// Pair of `key` as of `revision`. Before [`Store::compact_revision`], pairs may be missing.
+    pub fn get(&self, key: &Bytes, revision: Revision) -> Option<&KeyValue> {
+        self.at(key.as_slice(), revision).map(|(_, kv)| kv)
+    }
+
+    /// The current pairs, in key order.
+    pub fn pairs(&self) -> impl Iterator<Item = &KeyValue> {
+        self.visible(Span::new(&[0], Some(&[0])), self.revision)
+    }
+
     /// Checks that a put may name this lease.
     pub(crate) fn check_lease(&self, id: LeaseId) -> Result<(), Error> {
         let is_there = id == LeaseId::NONE || self.leases.find(id).is_some();
@@ -353,6 +390,7 @@ impl Store {
             store.fingerprint = store.fingerprint.wrapping_add(hash::of_lease(lease.words()));
         }
         for (key, history) in &store.index {
+            store.live.replace(None, history.current().map(wire::pair_record_len));
             if !store.leases.attach(history.lease(), key) {
                 return Err("a key on a lease that is not there");
             }

@@ -8,7 +8,7 @@ use crate::range::Span;
 use crate::{
     Bytes, DeleteRangeRequest, DeleteRangeResponse, Error, KeyValue, LeaseId, Mutant, PutRequest,
     PutResponse, RangeRequest, RequestOp, ResponseOp, Revision, RevisionPair, Store, TxnRequest,
-    TxnResponse,
+    TxnResponse, wire,
 };
 
 /// Transaction that changes a store.
@@ -68,9 +68,11 @@ impl<'a> Transaction<'a> {
 
     fn write(&mut self, key: &Bytes, value: Bytes, lease: LeaseId) {
         let at = self.next();
+        let mut old_size = None;
         // All versions of an existing key share one allocation of the key.
         let record = match self.store.index.get_key_value_mut(key) {
             Some((key, history)) => {
+                old_size = history.current().map(wire::pair_record_len);
                 let before = history.lease();
                 if before != lease && !(lease == LeaseId::NONE && Mutant::PutKeepsLease.is_on()) {
                     self.store.leases.detach(before, key);
@@ -86,6 +88,7 @@ impl<'a> Transaction<'a> {
                 record
             }
         };
+        self.store.live.replace(old_size, Some(wire::record_len(&record)));
         self.store.record(record);
     }
 
@@ -94,6 +97,7 @@ impl<'a> Transaction<'a> {
         let at = self.next();
         if let Some(history) = self.store.index.get_mut(key) {
             self.store.leases.detach(history.lease(), key);
+            self.store.live.replace(history.current().map(wire::pair_record_len), None);
             let record = Arc::make_mut(history).tombstone(at, key.clone());
             self.store.record(record);
         }

@@ -94,10 +94,15 @@ impl Store {
 /// Length of a record in etcd's file, including its key, in bytes.
 pub(crate) fn record_len(record: &Record) -> u64 {
     match &record.change {
-        Change::Put(kv) => REVISION_LEN + kv_len(kv),
+        Change::Put(kv) => pair_record_len(kv),
         // A tombstone is marked by an extra byte in its key.
         Change::Delete { key } => REVISION_LEN + 1 + bytes_len(key.as_slice()),
     }
+}
+
+/// Length of the record that puts a pair, in bytes.
+pub(crate) fn pair_record_len(kv: &KeyValue) -> u64 {
+    REVISION_LEN + kv_len(kv)
 }
 
 /// Length of a pair as a protocol buffer, in bytes.

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 pub use sim::member::Release;
 
+use crate::explain::subjects::View;
 use crate::session::Opening;
 
 /// A lesson without its text, which is already in the HTML.
@@ -34,7 +35,10 @@ pub struct LessonData {
     pub solution: Vec<String>,
     /// Panels that are open at the start, by name: `terminal`, `keys`, `logs`, ….
     pub panels: Vec<String>,
-    /// Whether single steps, speeds and the tools for the whole cluster are hidden at the start.
+    /// The view that the picture shows, unless a goal names another.
+    #[serde(default)]
+    pub view: View,
+    /// Whether the buttons for single steps are among the tools, and not beside Play.
     #[serde(default)]
     pub simple: bool,
     /// Whether the picture is covered while a goal with a cluster of its own is not reached.
@@ -65,6 +69,11 @@ impl LessonData {
             commands: self.commands.clone(),
             interactive: true,
         }
+    }
+
+    /// The view for a goal, or else the lesson's own.
+    pub fn view_for(&self, goal: Option<&GoalData>) -> View {
+        goal.and_then(|goal| goal.view).unwrap_or(self.view)
     }
 
     /// Whether one solution reaches all goals, in one run.
@@ -104,6 +113,9 @@ pub struct GoalData {
     /// lesson's cluster.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub start: String,
+    /// The view that the picture shows while the reader works on this goal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub view: Option<View>,
     /// Hints, from a nudge to nearly the answer.
     pub hints: Vec<String>,
     /// Explanation, shown after the goal was reached.

@@ -7,6 +7,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use lab_core::explain::subjects::View;
 use site::{Audience, Content, Publisher, Scorm, Shell, Site};
 
 use crate::output::{self, Kind, Overwrite};
@@ -69,6 +70,9 @@ pub enum Command {
         /// Script line to run before drawing. Can be repeated.
         #[arg(long, value_name = "LINE")]
         script: Vec<String>,
+        /// The view, as in the option `view` of an embedded lab.
+        #[arg(long, default_value = "cluster", value_parser = parse_view)]
+        view: View,
         /// The `--force` flag.
         #[command(flatten)]
         overwrite: Overwrite,
@@ -105,8 +109,8 @@ impl Command {
                 }
                 serve::serve(&built_page(page.as_deref())?, &folder, port, stdout)?;
             }
-            Command::Picture { out, nodes, seed, script, overwrite } => {
-                let picture = site::figure(nodes, seed, &script.join("\n"));
+            Command::Picture { out, nodes, seed, script, view, overwrite } => {
+                let picture = site::figure(nodes, seed, &script.join("\n"), view);
                 overwrite.write(&out, PICTURE, picture.map_err(with_causes)?)?;
             }
         }
@@ -213,4 +217,8 @@ fn publish<'a>(
 ) -> anyhow::Result<Site<'a>> {
     let publisher = Publisher::read(|name| std::env::var(name).ok(), content.course())?;
     Site::of(shell, content, &publisher, audience)
+}
+
+fn parse_view(name: &str) -> Result<View, String> {
+    View::named(name).ok_or_else(|| format!("the views are {}", View::ALL.map(View::id).join(", ")))
 }

@@ -232,6 +232,7 @@ impl ManifestReader<'_> {
             predictions: choices(manifest),
             solution: solutions.first().map(|script| lines(&script.text)).unwrap_or_default(),
             panels: manifest.panels.iter().map(|panel| panel.get_ref().clone()).collect(),
+            view: manifest.view,
             simple: manifest.simple,
             covered: manifest.covered,
             scored: manifest.scored,
@@ -444,6 +445,7 @@ fn goals(manifest: &Manifest) -> Vec<GoalData> {
             kind: goal.kind,
             predicate: goal.predicate.get_ref().trim().to_owned(),
             start: goal.start.as_ref().map_or_else(String::new, |text| text.get_ref().clone()),
+            view: goal.view,
             hints: goal.hints.iter().map(|hint| hint.trim().to_owned()).collect(),
             because: goal.because.trim().to_owned(),
         }

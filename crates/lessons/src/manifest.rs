@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
+use lab_core::explain::subjects::View;
 use lab_core::lesson::GoalKind;
 use serde::Deserialize;
 use toml::Spanned;
@@ -28,6 +29,8 @@ pub(super) struct Manifest {
     pub(super) time_limit_seconds: Spanned<u64>,
     #[serde(default)]
     pub(super) panels: Vec<Spanned<String>>,
+    #[serde(default)]
+    pub(super) view: View,
     #[serde(default)]
     pub(super) simple: bool,
     #[serde(default)]
@@ -72,6 +75,7 @@ pub(super) struct GoalTable {
     pub(super) predicate: Spanned<String>,
     /// Lines that make a cluster of its own for this goal.
     pub(super) start: Option<Spanned<String>>,
+    pub(super) view: Option<View>,
     #[serde(default)]
     pub(super) hints: Vec<String>,
     pub(super) because: String,

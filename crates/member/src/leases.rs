@@ -156,6 +156,11 @@ impl Keeper {
 }
 
 impl Member {
+    /// Whole seconds until a lease expires, at a time on this server's clock. Only a leader knows.
+    pub fn lease_seconds_left(&self, id: LeaseId, now: Micros) -> Option<i64> {
+        self.leases.lessor.as_ref()?.remaining_seconds(id, now.0)
+    }
+
     pub(crate) fn request_lease(
         &mut self,
         id: RequestId,

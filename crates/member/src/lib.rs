@@ -93,7 +93,8 @@ pub use disk::{Write, apply_torn, apply_write};
 pub use kv_core;
 pub use leases::{LeaseRequest, LeaseResponse};
 pub use maintenance::{
-    DEFAULT_QUOTA_BYTES, MaintenanceRequest, MaintenanceResponse, SnapshotFile, Status,
+    DEFAULT_QUOTA_BYTES, EMPTY_FILE_BYTES, MaintenanceRequest, MaintenanceResponse, SnapshotFile,
+    Status,
 };
 pub use member::{Backlog, Member, Output, Reply, first_digest};
 pub use members::{MemberChange, MemberId, MemberRecord, MemberRequest, MembersResponse, Seat};

@@ -15,9 +15,10 @@ use crate::proposal::Command;
 /// Default maximum size of a server's database file, in bytes (etcd `DefaultQuotaBytes`): 2 GiB.
 pub const DEFAULT_QUOTA_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
-/// Size of a page in the file, in bytes, and number of pages in an empty store.
+/// Size of a page in the file, in bytes.
 const PAGE: u64 = 4096;
-const PAGES_WHEN_EMPTY: u64 = 4;
+/// The part of a database file that is in use without any keys, in bytes.
+pub const EMPTY_FILE_BYTES: u64 = 4 * PAGE;
 
 /// Maintenance request of a client to one server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -306,6 +307,6 @@ impl Member {
     }
 
     fn bytes_in_use(&self) -> u64 {
-        (PAGES_WHEN_EMPTY * PAGE + self.machine.store.size()).next_multiple_of(PAGE)
+        (EMPTY_FILE_BYTES + self.machine.store.size()).next_multiple_of(PAGE)
     }
 }

@@ -2,7 +2,8 @@
 
 use lab_core::explain::view::{Condition, StageView};
 
-use crate::geometry::{Layout, Point};
+use crate::geometry::Point;
+use crate::layout::Layout;
 use crate::words;
 
 /// The lines of the script language that cut the links between two points; `None` if there are
@@ -18,7 +19,8 @@ pub fn lines(layout: &Layout, view: &StageView, from: Point, to: Point) -> Optio
     let mut open = Vec::new();
     for (place, &a) in members.iter().enumerate() {
         for &b in members.iter().skip(place + 1).filter(|b| !is_cut(a, **b)) {
-            let is_crossed = cross(layout.node(a), layout.node(b), from, to);
+            let is_crossed =
+                layout.has_link(a, b) && cross(layout.node(a), layout.node(b), from, to);
             if is_crossed { &mut crossed } else { &mut open }.push((a, b));
         }
     }
@@ -71,6 +73,7 @@ fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use lab_core::explain::subjects::Subject;
     use lab_core::session::{Opening, Session};
 
     use super::*;
@@ -81,7 +84,8 @@ mod tests {
         let setup = setup.to_owned();
         let opening = Opening { nodes: 5, setup, ..Opening::default() };
         let view = Session::new(opening).unwrap().stage();
-        let layout = Layout::of(&view, Size { width: 800.0, height: 500.0 });
+        let layout =
+            crate::draw(&view, &Subject::Cluster, Size { width: 800.0, height: 500.0 }).layout;
         let at = |(x, y): (f64, f64)| Point { x: x * 800.0, y: y * 500.0 };
         lines(&layout, &view, at(from), at(to))
     }

@@ -8,50 +8,66 @@ use std::rc::Rc;
 use std::sync::mpsc;
 
 use catalogue::{Catalogue, t};
+use lab_core::explain::subjects::{Subject, View};
 use lab_core::explain::view::StageView;
 use lab_core::lesson::LessonData;
 use lab_core::session::{Opening, Session};
 use yew::platform::Runtime;
 use yew::prelude::*;
 
-use crate::ClusterPicture;
 use crate::geometry::Size;
-use crate::status;
 use crate::still::still;
 use crate::story::{self, Story};
+use crate::{ClusterPicture, Drawing, draw, status};
 
 /// Window classes of `static/css/first-picture.css`, each with its usual stage size.
 const WINDOWS: [(&str, Size); 3] = [
-    ("phone", Size { width: 375.0, height: 236.0 }),
-    ("tablet", Size { width: 820.0, height: 355.0 }),
-    ("desktop", Size { width: 880.0, height: 433.0 }),
+    ("phone", Size { width: 390.0, height: 208.0 }),
+    ("tablet", Size { width: 820.0, height: 370.0 }),
+    ("desktop", Size { width: 888.0, height: 350.0 }),
 ];
 
 /// Attributes that only the live picture needs, for keyboards, screen readers and scripts.
 const LIVE_ATTRIBUTES: [&str; 6] =
     ["id", "role", "tabindex", "aria-label", "aria-haspopup", "aria-expanded"];
 
-#[derive(Properties, PartialEq)]
+#[derive(Properties)]
 struct PictureProps {
     view: Rc<StageView>,
+    subject: Rc<Subject>,
+}
+
+/// Two of them are never compared: each is rendered once.
+impl PartialEq for PictureProps {
+    fn eq(&self, _: &PictureProps) -> bool {
+        false
+    }
+}
+
+impl PictureProps {
+    fn drawing(&self, size: Size) -> Drawing {
+        draw(&self.view, &self.subject, size)
+    }
+
+    fn picture(&self, size: Size) -> Html {
+        let (view, drawing) = (&self.view, Rc::new(self.drawing(size)));
+        let still = still(view, &drawing.layout);
+        html! { <ClusterPicture {view} {drawing}>{ still }</ClusterPicture> }
+    }
 }
 
 #[component]
 fn Picture(props: &PictureProps) -> Html {
     html! {
         for (window, size) in WINDOWS {
-            <div data-window={window}>
-                <ClusterPicture view={&props.view} {size}>
-                    { still(&props.view, size) }
-                </ClusterPicture>
-            </div>
+            <div data-window={window}>{ props.picture(size) }</div>
         }
     }
 }
 
 #[component]
 fn Diagnosis(props: &PictureProps) -> Html {
-    status::diagnosis(&props.view, "")
+    status::diagnosis(&props.drawing(SHARED).caption, "")
 }
 
 /// The page that a first picture is for.
@@ -73,6 +89,16 @@ impl PictureOf {
             PictureOf::Lesson(lesson) => lesson.opening(),
         }
     }
+
+    /// The view that the page begins with.
+    fn view(&self) -> View {
+        match self {
+            PictureOf::Home | PictureOf::Sandbox => View::Cluster,
+            PictureOf::Lesson(lesson) => {
+                lesson.view_for(lesson.goals.iter().find(|goal| goal.start.is_empty()))
+            }
+        }
+    }
 }
 
 /// Size of [`share_picture`].
@@ -80,8 +106,7 @@ const SHARED: Size = Size { width: 800.0, height: 630.0 };
 
 #[component]
 fn Shared(props: &PictureProps) -> Html {
-    let view = &props.view;
-    html! { <ClusterPicture {view} size={SHARED}>{ still(view, SHARED) }</ClusterPicture> }
+    props.picture(SHARED)
 }
 
 /// Renders the cluster of a page after some more lines, as SVG elements for a picture to share. It
@@ -93,21 +118,26 @@ pub fn share_picture(of: PictureOf, lines: &str) -> Result<String, String> {
     let mut opening = of.opening();
     opening.setup = format!("{}\n{lines}", opening.setup);
     let session = Session::new(opening).map_err(|error| error.to_string())?;
-    Ok(without_live_attributes(&render::<Shared>(session.stage())))
+    Ok(without_live_attributes(&render::<Shared>(&session, of.view())))
 }
 
-/// Like [`share_picture`], for an embedded lab with these options. Also returns the diagnosis.
+/// Like [`share_picture`], for an embedded lab with these options. Also returns its caption.
 ///
 /// # Errors
 /// The script cannot be run; the text says why.
-pub fn embedded_picture(nodes: u8, seed: u64, script: &str) -> Result<(String, String), String> {
+pub fn embedded_picture(
+    nodes: u8,
+    seed: u64,
+    script: &str,
+    view: View,
+) -> Result<(String, String), String> {
     // Parse the script by itself first, so that an error has the right line number.
     Session::parse(script).map_err(|error| error.to_string())?;
     let setup = format!("{}\n{script}", Opening::sandbox().setup);
     let session = Session::new(Opening { nodes, seed, setup, ..Opening::sandbox() });
-    let view = session.map_err(|error| error.message)?.stage();
-    let sentence = view.diagnosis.to_string();
-    Ok((without_live_attributes(&render::<Shared>(view)), sentence))
+    let session = session.map_err(|error| error.message)?;
+    let caption = draw(&session.stage(), &session.views().subject(view), SHARED).caption;
+    Ok((without_live_attributes(&render::<Shared>(&session, view)), caption.text))
 }
 
 #[component]
@@ -121,14 +151,16 @@ fn Beginning(props: &PictureProps) -> Html {
 /// The lesson's set-up cannot be run; the text says why.
 pub fn first_picture(of: PictureOf) -> Result<String, String> {
     let session = Session::new(of.opening()).map_err(|error| error.to_string())?;
-    let view = session.stage();
-    let label = escape(&view.diagnosis.to_string());
+    let view = of.view();
+    let Drawing { caption, description, .. } =
+        draw(&session.stage(), &session.views().subject(view), SHARED);
+    let label = escape(format!("{} {description}", caption.text).trim_end());
     let loading = escape(&t!("picture-loading"));
     let blocked = escape(&t!("first-picture-blocked"));
-    let diagnosis = without_live_attributes(&render::<Diagnosis>(view.clone()));
-    let picture = without_live_attributes(&render::<Picture>(view.clone()));
+    let diagnosis = without_live_attributes(&render::<Diagnosis>(&session, view));
+    let picture = without_live_attributes(&render::<Picture>(&session, view));
     let story = match of {
-        PictureOf::Home => without_live_attributes(&render::<Beginning>(view)),
+        PictureOf::Home => without_live_attributes(&render::<Beginning>(&session, view)),
         PictureOf::Sandbox | PictureOf::Lesson(_) => String::new(),
     };
     Ok(format!(
@@ -140,14 +172,15 @@ pub fn first_picture(of: PictureOf) -> Result<String, String> {
 }
 
 #[allow(clippy::expect_used, reason = "runs when the site is built, not in the page")]
-fn render<Component>(view: StageView) -> String
+fn render<Component>(session: &Session, view: View) -> String
 where
     Component: BaseComponent<Properties = PictureProps>,
 {
+    let (stage, subject) = (session.stage(), session.views().subject(view));
     let (sender, receiver) = mpsc::channel();
     let catalogue = Catalogue::current();
     Runtime::default().spawn_pinned(move || async move {
-        let props = PictureProps { view: Rc::new(view) };
+        let props = PictureProps { view: Rc::new(stage), subject: Rc::new(subject) };
         let renderer = yew::LocalServerRenderer::<Component>::with_props(props);
         let mut rendering = pin!(renderer.hydratable(false).render());
         let html = poll_fn(|context| catalogue.with(|| rendering.as_mut().poll(context))).await;
@@ -157,19 +190,21 @@ where
     receiver.recv().expect("rendering does not panic")
 }
 
-/// Removes [`LIVE_ATTRIBUTES`] from HTML that has quotation marks only around attribute values.
+/// Removes [`LIVE_ATTRIBUTES`] from the tags of rendered HTML. The text between them may have
+/// anything that a reader has stored.
 fn without_live_attributes(html: &str) -> String {
-    let mut html = html.to_owned();
-    for name in LIVE_ATTRIBUTES {
-        let start = format!(" {name}=\"");
-        let mut pieces = html.split(&start);
-        let mut kept = pieces.next().unwrap_or_default().to_owned();
-        for piece in pieces {
-            kept += piece.split_once('"').map_or("", |(_value, rest)| rest);
+    let clean = |piece: &str| {
+        let (tag, text) = piece.split_once('>').unwrap_or((piece, ""));
+        let mut tag = tag.to_owned();
+        for name in LIVE_ATTRIBUTES {
+            let start = format!(" {name}=\"");
+            if let Some((before, after)) = tag.split_once(&start) {
+                tag = [before, after.split_once('"').map_or("", |(_value, rest)| rest)].concat();
+            }
         }
-        html = kept;
-    }
-    html
+        [tag.as_str(), if piece.contains('>') { ">" } else { "" }, text].concat()
+    };
+    html.split('<').map(clean).collect::<Vec<_>>().join("<")
 }
 
 fn escape(text: &str) -> String {

@@ -2,11 +2,12 @@
 
 use lab_core::explain::view::FlightView;
 
-use crate::geometry::{Layout, Point, share};
+use crate::geometry::{Point, share};
+use crate::layout::Layout;
 
 /// Half the width of a small message.
 pub fn message_unit(layout: &Layout) -> f64 {
-    (layout.radius * 0.155).clamp(4.5, 12.0)
+    (layout.radius * 0.17).clamp(4.5, 12.0)
 }
 
 /// The position of a message.
@@ -22,7 +23,7 @@ pub enum Place {
 
 /// The position of a message at `now` (virtual microseconds).
 pub fn place(layout: &Layout, flight: &FlightView, now: f64) -> Place {
-    if now < flight.sent_micros as f64 {
+    if now < flight.sent_micros as f64 || !layout.has_link(flight.from, flight.to) {
         return Place::Away;
     }
     let arc = layout.arc(flight.from, flight.to);
@@ -69,7 +70,7 @@ mod tests {
     use lab_core::session::{Opening, Session};
 
     use super::*;
-    use crate::geometry::Size;
+    use crate::layout::tests::row;
 
     fn flight(dies_micros: Option<u64>) -> FlightView {
         let opening = Opening { setup: "until leader".to_owned(), ..Opening::default() };
@@ -80,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_lost_message_stays_at_its_last_point() {
-        let layout = Layout::new(Size { width: 900.0, height: 480.0 }, 3);
+        let layout = row();
         let lost = flight(Some(2_000));
         let Place::Died(early) = place(&layout, &lost, 2_000.0) else { panic!("it died") };
         assert_eq!(place(&layout, &lost, 9_000.0), Place::Died(early));
@@ -105,7 +106,7 @@ mod tests {
 
     #[test]
     fn finds_the_message_under_the_pointer() {
-        let layout = Layout::new(Size { width: 900.0, height: 480.0 }, 3);
+        let layout = row();
         let flights = [flight(None)];
         let Place::Flying(point) = place(&layout, &flights[0], 2_000.0) else { panic!("it flies") };
         assert_eq!(under(&layout, &flights, 2_000.0, point), Some(17));

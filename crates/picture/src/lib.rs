@@ -4,9 +4,8 @@
 //! Each is a function of the structs of [`lab_core::explain::view`]. None calls a browser API or
 //! changes a session: what the reader does comes back as a [`StageAction`].
 //!
-//! Start reading at [`ClusterPicture`].
+//! Start reading at [`draw`], which lays a view out, and at [`ClusterPicture`], which shows it.
 
-mod client;
 mod cluster;
 pub mod cut;
 #[cfg(feature = "ssr")]
@@ -14,22 +13,30 @@ mod first_picture;
 pub mod flight;
 pub mod geometry;
 pub mod icon;
+pub mod layout;
 mod link;
 pub mod menu;
 mod menu_button;
 mod node;
 pub mod parts;
+mod sheet;
 pub mod status;
 #[cfg(feature = "ssr")]
 mod still;
 pub mod story;
+#[cfg(test)]
+mod testing;
+mod views;
 pub mod words;
+
+pub use lab_core::explain::subjects::View;
 
 pub use self::cluster::{ClusterPicture, ClusterPictureProps};
 #[cfg(feature = "ssr")]
 pub use self::first_picture::{PictureOf, embedded_picture, first_picture, share_picture};
 use self::geometry::Point;
 use self::menu::Target;
+pub use self::views::{Caption, Drawing, draw, view_name};
 
 /// An action of the reader on the stage.
 #[derive(Clone, Copy, Debug, PartialEq)]

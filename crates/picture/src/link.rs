@@ -5,7 +5,8 @@ use lab_core::explain::view::LinkView;
 use yew::prelude::*;
 
 use crate::StageAction;
-use crate::geometry::{Arc, Layout, Point};
+use crate::geometry::{Arc, Point};
+use crate::layout::Layout;
 use crate::menu::Target;
 use crate::menu_button::menu_button;
 use crate::words::{self, px};
@@ -17,6 +18,8 @@ pub(crate) struct LinkPairProps {
     /// In the other direction.
     pub(crate) back: LinkView,
     pub(crate) layout: Layout,
+    /// Whether it shows only while it is pointed at or has the focus.
+    pub(crate) is_quiet: bool,
     /// Whether the Tab key stops here. Arrow keys go to the other links.
     pub(crate) focusable: bool,
     pub(crate) on_action: Option<Callback<StageAction>>,
@@ -24,7 +27,7 @@ pub(crate) struct LinkPairProps {
 
 #[component]
 pub(crate) fn LinkPair(props: &LinkPairProps) -> Html {
-    let LinkPairProps { there, back, layout, focusable, on_action } = props;
+    let LinkPairProps { there, back, layout, is_quiet, focusable, on_action } = props;
     let (a, b) = (there.from, there.to);
     let target = Target::Link(a, b);
     let name = t!("picture-link", first = words::node(a), second = words::node(b));
@@ -32,7 +35,7 @@ pub(crate) fn LinkPair(props: &LinkPairProps) -> Html {
     let (there_arc, back_arc) = (layout.arc(a, b), layout.arc(b, a));
     let straight = Arc {
         start: there_arc.start.toward(back_arc.end, 0.5),
-        bend: there_arc.at(0.5).toward(back_arc.at(0.5), 0.5),
+        bend: there_arc.bend.toward(back_arc.bend, 0.5),
         end: there_arc.end.toward(back_arc.start, 0.5),
     };
     // The hit area has all three lines, because screen readers skip a shape without height.
@@ -42,7 +45,7 @@ pub(crate) fn LinkPair(props: &LinkPairProps) -> Html {
     };
     let only_one_cut = there.cut != back.cut;
     html! {
-        <g class="link-pair">
+        <g class="link-pair" data-quiet={is_quiet.then_some("")}>
             { menu_button("link-button", target, label, *focusable, on_action, hit_area) }
             <g aria-hidden="true">
                 if there.cut && back.cut {

@@ -1,19 +1,19 @@
-//! A node: its disc with role, term and votes, and the end of its log.
+//! A node: its disc with name and role, its term and its votes.
 
 use catalogue::t;
-use lab_core::explain::view::{Condition, Disk, LogCell, NodeView, Role, Seat, VotesView};
+use lab_core::explain::view::{Condition, Disk, NodeView, Role, Seat, StageView, VotesView};
 use yew::prelude::*;
 
 use crate::StageAction;
-use crate::geometry::{Layout, Rect};
+use crate::geometry::Rect;
+use crate::layout::{Detail, Layout};
 use crate::menu::Target;
 use crate::menu_button::menu_button;
+use crate::sheet::{BOLD, SANS};
 use crate::words::{self, px};
 
-/// Number of log entries shown below a node.
-const LOG_CELLS: u64 = 6;
-/// Distance from one log square to the next, in widths of a square.
-const CELL_STEP: f64 = 1.12;
+/// Minimum radius of a disc that has room for a role.
+const ROLE_RADIUS_MIN: f64 = 19.0;
 
 /// What the SVG shows of a node. The timer moves and is drawn on the canvas.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,53 +25,58 @@ pub(crate) struct NodePicture {
     term: u64,
     votes: Option<VotesView>,
     disk: Disk,
-    /// The last log entries; `None` where this node has none.
-    log: Vec<Option<LogCell>>,
-    /// Whether the log has entries before those in `log`.
-    has_earlier: bool,
     last_index: u64,
     commit: u64,
+    /// Whether it thinks that it leads, although a higher term has a leader.
+    is_replaced: bool,
+    /// Whether a partition keeps it from a quorum.
+    is_cut_off: bool,
 }
 
 impl NodePicture {
-    /// `last_index` is the highest index of any node, so that logs of different lengths line up.
-    pub(crate) fn new(node: &NodeView, last_index: u64) -> NodePicture {
-        let first = last_index.saturating_sub(LOG_CELLS).saturating_add(1).max(1);
-        let log = (first..=last_index)
-            .map(|index| node.log.iter().find(|cell| cell.index == index).copied())
-            .collect();
+    pub(crate) fn new(node: &NodeView, stage: &StageView) -> NodePicture {
+        let succeeds = |other: &NodeView| other.role == Role::Leader && other.term > node.term;
+        let side = stage.sides.iter().find(|side| side.nodes.contains(&node.id));
         NodePicture {
             id: node.id,
             condition: node.condition,
             seat: node.seat,
             role: node.role,
             term: node.term,
-            votes: node.votes.clone(),
+            votes: node.votes.clone().filter(|_| node.condition == Condition::Running),
             disk: node.disk,
-            log,
-            has_earlier: first > 1,
             last_index: node.last_index,
             commit: node.commit,
+            is_replaced: node.role == Role::Leader && stage.nodes.iter().any(succeeds),
+            is_cut_off: node.condition == Condition::Running
+                && side.is_some_and(|it| !it.has_quorum),
         }
     }
 
-    fn leads(&self) -> bool {
-        self.role == Role::Leader && self.condition == Condition::Running
+    /// Its role, or its condition if it has none.
+    fn standing(&self) -> String {
+        match self.is_replaced && self.condition == Condition::Running {
+            true => t!("role-old-leader"),
+            false => words::standing(self.condition, self.seat, self.role),
+        }
     }
 }
 
 /// The accessible name, with everything that the picture shows.
-fn label(node: &NodePicture) -> String {
-    let mut sentences = vec![t!(
-        "picture-node",
-        node = words::node(node.id),
-        standing = words::standing(node.condition, node.seat, node.role),
-        term = node.term,
-        last = node.last_index,
-        commit = node.commit,
-    )];
+fn label(node: &NodePicture, detail: Detail) -> String {
+    let (name, standing) = (words::node(node.id), node.standing());
+    let mut sentences = vec![match detail {
+        Detail::Terms => {
+            let (term, last, commit) = (node.term, node.last_index, node.commit);
+            t!("picture-node", node = name, standing, term, last, commit)
+        }
+        Detail::Nodes | Detail::Messages => t!("picture-node-without-term", node = name, standing),
+    }];
     if let Some(VotesView { granted, needed, .. }) = &node.votes {
         sentences.push(t!("picture-node-votes", count = granted.len(), needed));
+    }
+    if node.is_cut_off {
+        sentences.push(t!("picture-node-cut-off"));
     }
     match node.disk {
         Disk::Quick => {}
@@ -93,77 +98,84 @@ pub(crate) struct NodeProps {
 #[component]
 pub(crate) fn Node(props: &NodeProps) -> Html {
     let NodeProps { node, layout, focusable, on_action } = props;
-    let r = layout.radius;
+    let (r, has_term) = (layout.radius, layout.detail == Detail::Terms);
     let state = match node.condition {
         Condition::Running => words::role_class(node.role),
         Condition::Paused => "paused",
         Condition::Crashed | Condition::Destroyed | Condition::Unstarted => "crashed",
         Condition::Removed => "removed",
     };
-    // Nodes without a vote are smaller.
-    let disc = if node.seat == Seat::Learner { r * 0.8 } else { r };
-    let is_running = node.condition == Condition::Running;
-    let (target, label) = (Target::Node(node.id), label(node));
-    let focus_ring = html! { <circle class="node-focus" r={px(r * 1.42)} /> };
+    // The timer's ring is the only outline of a running follower.
+    let is_timed = node.condition == Condition::Running && node.role != Role::Leader;
+    let disc = r + layout.ring_width() * if is_timed { -0.5 } else { 0.5 };
+    let (target, label) = (Target::Node(node.id), label(node, layout.detail));
+    let focus_ring = html! { <circle class="node-focus" r={px(r * 1.1 + 3.0)} /> };
+    let tag = match has_term {
+        true => Some(("node-term", term_area(node.term, r), term_text(node.term, r))),
+        false => node.is_cut_off.then(|| {
+            let text = t!("picture-cut-off");
+            ("node-term node-cut-off", tag_area(&text, r, 0.0, -r), text)
+        }),
+    };
     html! {
         <g
             class="node"
+            data-name={words::node(node.id)}
             data-state={state}
-            data-hue={words::hue(node.term)}
+            data-hue={layout.hue(node.term)}
             transform={format!("translate({})", layout.node(node.id))}
         >
             { menu_button("node-button", target, label, *focusable, on_action, focus_ring) }
             <g class="node-picture" aria-hidden="true">
-                if node.leads() {
-                    <circle class="node-halo" r={px(r * 1.3)} />
-                    <circle
-                        class="node-track"
-                        r={px(r * 1.17)}
-                        stroke-width={px((r * 0.085).max(2.0))}
-                    />
-                }
                 <circle class="node-disc" r={px(disc)} />
                 { disc_text(node, r) }
-                if let Some(votes) = node.votes.as_ref().filter(|_| is_running) {
-                    { tally(votes, node.role, r) }
+                if let Some(votes) = node.votes.as_ref().filter(|_| has_term && r >= ROLE_RADIUS_MIN) {
+                    { tally(votes, r) }
                 }
-                { term_tag(node.term, r) }
+                if let Some((class, area, text)) = tag.filter(|_| r >= 14.0) {
+                    <g {class}>
+                        <rect
+                            x={px(area.x)}
+                            y={px(area.y)}
+                            width={px(area.width)}
+                            height={px(area.height)}
+                            rx={px(area.height / 2.0)}
+                        />
+                        { centred("", area.centre().x, area.centre().y + tag_size(r) * 0.36, tag_size(r), text) }
+                    </g>
+                }
                 if node.disk != Disk::Quick {
                     { disk_sign(node.disk, r) }
                 }
-                { log_strip(node, r) }
             </g>
         </g>
     }
 }
 
-/// The name and the role, or a sign for a node that is down or paused.
+fn centred(class: &'static str, x: f64, y: f64, size: f64, text: String) -> Html {
+    html! { <text {class} x={px(x)} y={px(y)} font-size={px(size)}>{ text }</text> }
+}
+
+/// The name and the role, with a sign for a node that is down or paused.
 fn disc_text(node: &NodePicture, r: f64) -> Html {
-    let is_down = matches!(node.condition, Condition::Crashed | Condition::Destroyed);
-    // A small disc shows the role by its colours alone.
-    let has_role = r >= 27.0;
+    let mark = match node.condition {
+        Condition::Crashed | Condition::Destroyed => Some(cross(r * 0.66)),
+        Condition::Paused => Some(pause_sign(r)),
+        Condition::Running | Condition::Unstarted | Condition::Removed => None,
+    };
+    let (has_role, role) = (r >= ROLE_RADIUS_MIN, node.standing());
+    // A long word gets smaller, to stay inside the disc.
+    let role_size = (r * 0.36).max(9.5).min(r * 1.7 / SANS.sized(1.0).width(&role));
+    let name_size = if has_role { r * 0.56 } else { (r * 0.85).min(12.0) };
+    let name_y = if has_role { -r * 0.04 } else { name_size * 0.34 };
     html! {
         <>
-            if is_down {
-                <path class="node-mark" d={cross(r * 0.62)} />
-            } else if node.condition == Condition::Paused {
-                <path class="node-mark" d={pause_sign(r)} />
+            if let Some(mark) = mark {
+                <path class="node-mark" d={mark} />
             }
-            <text
-                class="node-name"
-                y={px(r * if has_role { 0.06 } else { 0.2 })}
-                font-size={px((r * 0.46).max(12.0))}
-            >
-                { words::node(node.id) }
-            </text>
+            { centred("node-name", 0.0, name_y, name_size, words::node(node.id)) }
             if has_role {
-                <text
-                    class="node-role"
-                    y={px(r * if is_down { 0.5 } else { 0.44 })}
-                    font-size={px((r * 0.26).max(9.5))}
-                >
-                    { words::standing(node.condition, node.seat, node.role) }
-                </text>
+                { centred("node-role", 0.0, r * 0.42, role_size, role) }
             }
         </>
     }
@@ -175,66 +187,43 @@ fn cross(arm: f64) -> String {
 }
 
 fn pause_sign(r: f64) -> String {
-    let (left, right, top, height) = (px(-r * 0.14), px(r * 0.14), px(-r * 0.78), px(r * 0.34));
+    let (left, right, top, height) = (px(-r * 0.14), px(r * 0.14), px(-r * 0.86), px(r * 0.3));
     format!("M{left} {top}v{height}M{right} {top}v{height}")
 }
 
-/// The count of votes, above the node.
-fn tally(votes: &VotesView, role: Role, r: f64) -> Html {
-    let text = if role == Role::Candidate {
-        t!("picture-tally", count = votes.granted.len(), needed = votes.needed)
-    } else {
-        t!("picture-tally-pre-vote")
-    };
-    html! {
-        <text class="tally" y={px(-r * 1.42)} font-size={px((r * 0.26).clamp(11.0, 20.0))}>
-            { text }
-        </text>
+/// The count of votes, at the upper right of the node.
+fn tally(votes: &VotesView, r: f64) -> Html {
+    let (count, needed) = (votes.granted.len(), votes.needed);
+    match r >= 28.0 {
+        true => centred("tally", 0.0, -r * 1.26, r * 0.37, t!("picture-tally", count, needed)),
+        false => centred("tally", r * 1.2, -r * 0.8, 10.5, format!("{count}/{needed}")),
     }
 }
 
-/// The area of the term's tag, relative to the centre of the node.
+/// The area of the term's tag, relative to the centre of the node. It is on the left, where it
+/// doesn't cover the end of the timer's countdown.
 pub(crate) fn term_area(term: u64, r: f64) -> Rect {
-    let size = term_size(r);
-    let half_width = size * (0.55 + 0.31 * term_text(term).len() as f64);
-    let (width, height) = (half_width * 2.0, size * 1.6);
-    Rect { x: r * 0.86 - half_width, y: -r * 0.86 - size * 0.8, width, height }
+    let area = tag_area(&term_text(term, r), r, 0.0, -r * 0.72);
+    Rect { x: -r * 0.62 - area.width, ..area }
 }
 
-fn term_size(r: f64) -> f64 {
-    (r * 0.28).max(9.5)
+fn tag_area(text: &str, r: f64, x: f64, y: f64) -> Rect {
+    let size = tag_size(r);
+    Rect::new(x, y, 0.0, 0.0).middle(BOLD.sized(size).width(text) + size * 0.9, size * 1.45)
 }
 
-fn term_text(term: u64) -> String {
-    format!("t{term}")
+fn tag_size(r: f64) -> f64 {
+    (r * 0.32).max(9.5)
 }
 
-fn term_tag(term: u64, r: f64) -> Html {
-    let (area, size) = (term_area(term, r), term_size(r));
-    html! {
-        <g class="node-term">
-            <rect
-                x={px(area.x)}
-                y={px(area.y)}
-                width={px(area.width)}
-                height={px(area.height)}
-                rx={px(size * 0.8)}
-            />
-            <text
-                x={px(area.x + area.width / 2.0)}
-                y={px(area.y + size * 1.15)}
-                font-size={px(size)}
-            >
-                { term_text(term) }
-            </text>
-        </g>
-    }
+fn term_text(term: u64, r: f64) -> String {
+    if r >= 28.0 { t!("picture-term", term) } else { format!("t{term}") }
 }
 
 /// A small drum at the lower left, which is full while the node waits for its slow disk.
 fn disk_sign(disk: Disk, r: f64) -> Html {
-    let (half, height) = ((r * 0.2).max(7.0), (r * 0.3).max(10.0));
-    let (x, y) = (-r * 0.86, r * 0.6);
+    let (half, height) = (r * 0.24, r * 0.32);
+    let (x, y) = (-r * 1.02, r * 0.58);
     let (left, top, rim) = (px(x - half), px(y), px(half * 0.4));
     let (width, depth) = (px(half * 2.0), px(height));
     let side = format!(
@@ -250,114 +239,28 @@ fn disk_sign(disk: Disk, r: f64) -> Html {
     }
 }
 
-/// The area of a log with `cells` squares, relative to the centre of the node.
-pub(crate) fn log_area(cells: usize, r: f64) -> Rect {
-    let side = cell_side(r);
-    let width = side * CELL_STEP * cells as f64;
-    Rect { x: -width / 2.0, y: r * 1.45, width, height: side }
-}
-
-fn cell_side(r: f64) -> f64 {
-    (r * 0.44).max(7.0)
-}
-
-/// The end of the log. Filled cells are committed, dashed ones are not, empty ones are missing.
-fn log_strip(node: &NodePicture, r: f64) -> Html {
-    let side = cell_side(r);
-    let step = side * CELL_STEP;
-    let area = log_area(node.log.len(), r);
-    let (left, top) = (area.x + (step - side) / 2.0, area.y);
-    let x = |place: usize| left + step * place as f64;
-    let state = |cell: &Option<LogCell>| match cell {
-        None => "missing",
-        Some(LogCell { committed: true, .. }) => "committed",
-        Some(LogCell { committed: false, .. }) => "pending",
-    };
-    html! {
-        <g class="strip">
-            if node.has_earlier {
-                <text
-                    class="strip-more"
-                    x={px(left - side * 0.55)}
-                    y={px(top + side * 0.6)}
-                    font-size={px(side * 0.8)}
-                >
-                    { "…" }
-                </text>
-            }
-            for (place, cell) in node.log.iter().enumerate() {
-                <g data-hue={cell.map(|cell| words::hue(cell.term))}>
-                    <rect
-                        class="cell"
-                        data-state={state(cell)}
-                        x={px(x(place))}
-                        y={px(top)}
-                        width={px(side)}
-                        height={px(side)}
-                        rx={px(side * 0.2)}
-                    />
-                    if let Some(cell) = cell.filter(|_| side >= 11.0) {
-                        <text
-                            class="cell-term"
-                            data-state={state(&Some(cell))}
-                            x={px(x(place) + side / 2.0)}
-                            y={px(top + side * 0.71)}
-                            font-size={px(side * 0.6)}
-                        >
-                            { cell.term }
-                        </text>
-                    }
-                </g>
-            }
-        </g>
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::testing::session;
 
-    fn node(log: &[(u64, u64, bool)]) -> NodeView {
-        let cell =
-            |&(index, term, committed): &(u64, u64, bool)| LogCell { index, term, committed };
-        NodeView {
-            id: 2,
-            condition: Condition::Running,
-            seat: Seat::Voter,
-            role: Role::Follower,
-            term: 3,
-            vote: None,
-            leader: None,
-            commit: 1,
-            applied: 1,
-            durable: 2,
-            last_index: 2,
-            log: log.iter().map(cell).collect(),
-            timer: None,
-            votes: None,
-            progress: Vec::new(),
-            revision: 1,
-            keys: Vec::new(),
-            clock_ppm: 1_000_000,
-            disk: Disk::Quick,
-        }
-    }
-
-    #[test]
-    fn logs_line_up_with_gaps_for_missing_entries() {
-        let picture = NodePicture::new(&node(&[(1, 1, true), (2, 3, false)]), 3);
-        let terms: Vec<_> = picture.log.iter().map(|cell| cell.map(|cell| cell.term)).collect();
-        assert_eq!(terms, [Some(1), Some(3), None]);
-        assert!(!picture.has_earlier);
-        assert!(NodePicture::new(&node(&[]), 9).has_earlier);
-        assert_eq!(NodePicture::new(&node(&[]), 9).log.len(), 6);
+    fn labels(setup: &str, detail: Detail) -> Vec<String> {
+        let stage = session(3, setup).stage();
+        stage.nodes.iter().map(|node| label(&NodePicture::new(node, &stage), detail)).collect()
     }
 
     #[test]
     fn the_label_describes_the_disc() {
-        assert_eq!(
-            label(&NodePicture::new(&node(&[]), 9)),
-            "n2: follower, term 3. Its log ends at index 2. Its commit index is 1."
-        );
+        let labels = labels("transfer n1\nuntil leader is n1\nadvance 1s", Detail::Terms);
+        assert!(labels[1].starts_with("n2: follower, term "), "{labels:?}");
+        assert!(labels[1].contains("Its log ends at index"), "{labels:?}");
+    }
+
+    #[test]
+    fn a_replaced_leader_is_an_old_leader() {
+        let setup =
+            "set check-quorum off\ntransfer n1\nuntil leader is n1\nisolate n1\nuntil leaders = 2";
+        let labels = labels(setup, Detail::Messages);
+        assert_eq!(labels[0], "n1: old leader. A partition keeps it from a quorum.");
     }
 }

@@ -1,32 +1,28 @@
-//! The state of the cluster in words, above the stage.
+//! The caption above the stage.
 
 use catalogue::t;
-use lab_core::explain::view::{Level, StageView};
+use lab_core::explain::view::Level;
 use yew::prelude::*;
 
 use crate::icon::{self, icon};
-use crate::words;
+use crate::{Caption, words};
 
-/// The diagnosis and the quorum.
+/// The caption of a picture.
 ///
 /// The visible text may change many times a second; screen readers get the `announcement`, which
 /// changes less often.
-pub fn diagnosis(stage: &StageView, announcement: &str) -> Html {
-    let (diagnosis, quorum) = (&stage.diagnosis, &stage.quorum);
-    let sign = match diagnosis.level {
+pub fn diagnosis(caption: &Caption, announcement: &str) -> Html {
+    let sign = match caption.level {
         Level::Good => icon::GOOD,
         Level::Neutral => icon::DOT,
         Level::Warning => icon::WARN,
         Level::Bad => icon::BAD,
     };
     html! {
-        <div class="diagnosis" data-level={words::level(diagnosis.level)}>
+        <div class="diagnosis" data-level={words::level(caption.level)}>
             { icon(sign) }
-            <p aria-hidden="true">{ diagnosis.to_string() }</p>
+            <p aria-hidden="true">{ &caption.text }</p>
             <p class="hidden-text" role="status">{ announcement }</p>
-            <span class="quorum" title={t!("picture-quorum-explained")}>
-                { t!("picture-quorum", quorum = quorum.quorum, voters = quorum.voters) }
-            </span>
         </div>
     }
 }

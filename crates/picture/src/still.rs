@@ -7,32 +7,31 @@ use lab_core::explain::view::{FlightKind, FlightView, StageView};
 use yew::prelude::*;
 
 use crate::flight::{self, message_unit};
-use crate::geometry::{Layout, Point, Size, share};
-use crate::words::{self, px};
+use crate::geometry::{Point, share};
+use crate::layout::Layout;
+use crate::words::px;
 
 /// The timers and messages at the view's current time.
-pub(crate) fn still(view: &StageView, size: Size) -> Html {
-    let layout = Layout::of(view, size);
+pub(crate) fn still(view: &StageView, layout: &Layout) -> Html {
     let now = view.now_micros as f64;
     let timers = view.nodes.iter().filter_map(|node| {
         let timer = node.timer?;
         let left = 1.0 - share(timer.start_micros, timer.end_micros, now);
-        Some(self::timer(layout.node(node.id), layout.radius, left, &words::hue(node.term)))
+        Some(self::timer(layout.find(node.id)?, layout, left, &layout.hue(node.term)))
     });
     let messages = view.flights.iter().filter_map(|message| {
-        Some(self::message(message, flight::at(&layout, message, now)?, message_unit(&layout)))
+        Some(self::message(message, flight::at(layout, message, now)?, layout))
     });
     html! {
-        <svg class="stage-picture stage-still" viewBox={format!("0 0 {size}")} aria-hidden="true">
+        <svg class="stage-picture stage-still" viewBox={format!("0 0 {}", layout.size())} aria-hidden="true">
             { for timers }
             { for messages }
         </svg>
     }
 }
 
-fn timer(at: Point, radius: f64, left: f64, hue: &str) -> Html {
-    let reach = radius * 1.17;
-    let width = px((radius * 0.085).max(2.0));
+fn timer(at: Point, layout: &Layout, left: f64, hue: &str) -> Html {
+    let (reach, width) = (layout.radius, px(layout.ring_width()));
     // SVG can’t draw a full circle as one arc.
     let angle = TAU * left.clamp(0.001, 0.999);
     let end = Point { x: at.x + reach * angle.sin(), y: at.y - reach * angle.cos() };
@@ -53,7 +52,8 @@ fn timer(at: Point, radius: f64, left: f64, hue: &str) -> Html {
     }
 }
 
-fn message(message: &FlightView, at: Point, unit: f64) -> Html {
+fn message(message: &FlightView, at: Point, layout: &Layout) -> Html {
+    let unit = message_unit(layout);
     let diamond = |scale: f64| {
         let reach = unit * scale;
         let (x, y) = (at.x, at.y);
@@ -70,7 +70,7 @@ fn message(message: &FlightView, at: Point, unit: f64) -> Html {
             html! { <path class="still-full" d={diamond(1.3)} /> }
         }
     };
-    html! { <g data-hue={words::hue(message.term)}>{ shape }</g> }
+    html! { <g data-hue={layout.hue(message.term)}>{ shape }</g> }
 }
 
 fn disc(at: Point, radius: f64, kind: &str) -> Html {

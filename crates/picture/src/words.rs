@@ -102,6 +102,18 @@ pub fn span(micros: u64) -> String {
     }
 }
 
+/// A size as etcdctl rounds it: `66 kB`, `2.1 GB`.
+pub(crate) fn bytes(bytes: u64) -> String {
+    let (mut tenths, mut unit) = (bytes.saturating_mul(10), "B");
+    for larger in ["kB", "MB", "GB", "TB"] {
+        if tenths >= 9_995 {
+            (tenths, unit) = ((tenths + 500) / 1_000, larger);
+        }
+    }
+    let tenths = if tenths < 100 { tenths } else { (tenths + 5) / 10 * 10 };
+    format!("{}\u{a0}{unit}", Decimal { units: tenths as i64, digits: 1 })
+}
+
 /// Parts per million as a percentage: `12.5 %`.
 pub fn per_cent(parts: u32) -> String {
     format!("{} %", Decimal { units: i64::from(parts), digits: 4 })
@@ -205,6 +217,13 @@ mod tests {
         assert_eq!(per_cent(200_000), "20 %");
         assert_eq!(per_cent(10_502), "1.0502 %");
         assert_eq!(Decimal::hundredths(33.3333).to_string(), "33.33");
+    }
+
+    #[test]
+    fn formats_sizes_with_a_unit() {
+        let shown = [0, 999, 4_096, 65_536, 999_999, 2 << 30].map(bytes);
+        let shown = shown.map(|size| size.replace('\u{a0}', " "));
+        assert_eq!(shown, ["0 B", "999 B", "4.1 kB", "66 kB", "1 MB", "2.1 GB"]);
     }
 
     #[test]

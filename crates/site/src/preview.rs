@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use anyhow::{Result, anyhow};
+use picture::View;
 
 use super::escape;
 use super::raster::Raster;
@@ -57,8 +58,8 @@ impl Painter {
 ///
 /// # Errors
 /// The script cannot be run.
-pub fn figure(nodes: u8, seed: u64, script: &str) -> Result<String> {
-    let picture = picture::embedded_picture(nodes, seed, script);
+pub fn figure(nodes: u8, seed: u64, script: &str, view: View) -> Result<String> {
+    let picture = picture::embedded_picture(nodes, seed, script, view);
     let (stage, sentence) = picture.map_err(|error| anyhow!(error))?;
     let (mut top, mut text) = (16, String::new());
     for line in lines(&sentence, 68) {
@@ -126,11 +127,15 @@ fn colours(tokens: &str) -> BTreeMap<&str, &str> {
     colours.map(|(name, value)| (name, value.trim())).filter(|it| it.1.starts_with('#')).collect()
 }
 
-/// The rules of `static/css/stage.css` that still pictures need, without variables.
+/// The rules of `static/css/stage.css` and `sheet.css` that still pictures need, without variables.
 fn style(colours: &BTreeMap<&str, &str>) -> String {
     let mut css = STYLE.to_owned();
-    for hue in ["0", "1", "2", "3", "4", "5", "none"] {
-        css += &HUE.replace("HUE", hue).replace("COLOUR", &format!("var(term-{hue})"));
+    for (tone, colour, soft) in TONES {
+        css += &TONE.replace("TONE", tone).replace("COLOUR", colour).replace("SOFT", soft);
+    }
+    for hue in ["0", "1", "2", "3", "4", "5", "none", "plain"] {
+        let colour = if hue == "plain" { "var(accent)" } else { &format!("var(term-{hue})") };
+        css += &HUE.replace("HUE", hue).replace("COLOUR", colour);
     }
     for (name, value) in colours {
         css = css.replace(&format!("var({name})"), value);
@@ -146,42 +151,51 @@ text { font-family: 'Inter Variable'; fill: var(ink); text-anchor: middle }
 .text { font-family: RaftLabSerif; fill: var(ink-2); font-size: 21px; text-anchor: start }
 .node-focus, .link-hit { fill: none; stroke: none }
 .node-disc { fill: var(paper); stroke-width: 2 }
-.node-halo, .node-track, .still-track, .still-timer, .arc, .arc-stop, .arc-open, .wall { fill: none }
-.node-halo { opacity: 0.45; stroke-width: 1.5 }
-.node-name, .tally { font-weight: 600 }
+.still-track, .still-timer, .arc, .arc-stop, .arc-open, .paint-line { fill: none }
+.node-name, .tally, .node-term text, .face-bold { font-weight: 600 }
 .node-role { fill: var(ink-2) }
-.node-term rect { fill: var(paper); stroke-width: 1.5 }
-.node-term text, .cell-term, .still-label { font-family: JetBrains Mono; font-weight: 600 }
-.cell { fill: var(paper); stroke-width: 1.25 }
-.cell[data-state=missing] { fill: none; stroke: var(line) }
-.cell[data-state=pending] { stroke-dasharray: 3 2.2 }
-.cell-term[data-state=committed], .still-label { fill: var(on-term) }
-.still-track { stroke: var(line) }
+.node-term rect, .paint-card, rect.paint-dashed { fill: var(paper); stroke-width: 1.25 }
+.still-label, .face-mono { font-family: JetBrains Mono }
+.still-label { fill: var(on-term) }
+.still-track { stroke: var(line-strong) }
 .still-open { fill: var(paper); stroke-width: 2 }
 .arc { stroke: var(line-strong) }
 .arc[data-state=cut] { stroke: var(bad); stroke-dasharray: 1 6; opacity: 0.4 }
 .arc[data-state=slow] { stroke: var(ink-2); stroke-dasharray: 16 5 }
 .arc-stop { stroke: var(bad) }
 .arc-open { stroke: var(ink-2) }
-.wall { stroke: var(bad); stroke-width: 2.5; stroke-dasharray: 7 6 }
-.wall-name { fill: var(bad); font-weight: 600 }
-.client rect { fill: var(paper); stroke: var(line-strong) }
-.client text { text-anchor: start }
-.client-name { font-weight: 600 }
-.client-asked { font-family: JetBrains Mono; fill: var(ink-2) }
-.client-knows { fill: var(warn) }
-.client[data-knows=acknowledged] .client-knows { fill: var(good) }
-.client-line { fill: none; stroke: var(warn); stroke-width: 1.5; stroke-dasharray: 3 4 }
+[data-quiet] { opacity: 0 }
+text[data-left] { text-anchor: start }
+.paint-dashed { stroke-dasharray: 4 3 }
+.paint-line { stroke-width: 1.5 }
 .node-mark { fill: none; stroke: var(bad); stroke-width: 2; opacity: 0.6 }
+.node-drum { fill: var(paper); stroke: var(ink-2) }
 ";
 
-/// Rules for each colour of a term. A node and the cells below it may have different ones.
+/// Each tone of a view's shapes, with its colour and its light fill.
+const TONES: [(&str, &str, &str); 7] = [
+    ("plain", "var(ink)", "var(sunk)"),
+    ("muted", "var(ink-2)", "var(sunk)"),
+    ("accent", "var(accent)", "var(accent-soft)"),
+    ("good", "var(good)", "var(good-soft)"),
+    ("warning", "var(warn)", "var(warn-soft)"),
+    ("bad", "var(bad)", "var(bad-soft)"),
+    ("inverse", "var(paper)", "var(paper)"),
+];
+
+/// Rules for each of [`TONES`].
+const TONE: &str = "
+text[data-tone=TONE], .paint-solid[data-tone=TONE] { fill: COLOUR }
+.paint-tint[data-tone=TONE] { fill: SOFT }
+.paint-card[data-tone=TONE], .paint-line[data-tone=TONE], .paint-dashed[data-tone=TONE] { stroke: COLOUR }
+";
+
+/// Rules for each colour of a term.
 const HUE: &str = "
-.node[data-hue='HUE'] .node-disc, .node[data-hue='HUE'] .node-track, .node[data-hue='HUE'] .node-halo,
 .node[data-hue='HUE'] .node-term rect, [data-hue='HUE'] > .still-timer, [data-hue='HUE'] > .still-open,
-[data-hue='HUE'] > .cell { stroke: COLOUR }
+.paint-dashed[data-hue='HUE'] { stroke: COLOUR }
 .node[data-hue='HUE'] .node-term text, .node[data-hue='HUE'] .tally, [data-hue='HUE'] > .still-full,
-[data-hue='HUE'] > .cell[data-state=committed], [data-hue='HUE'] > .cell-term[data-state=pending] { fill: COLOUR }
+.paint-solid[data-hue='HUE'], text[data-hue='HUE'] { fill: COLOUR }
 .node[data-hue='HUE'][data-state=leader] .node-disc { fill: COLOUR }
 .node[data-state=leader] .node-name, .node[data-state=leader] .node-role { fill: var(on-term) }
 .node[data-state=crashed] .node-disc, .node[data-state=crashed] .node-term rect { stroke: var(line-strong) }

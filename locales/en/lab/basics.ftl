@@ -6,6 +6,8 @@ role-follower = follower
 role-pre-candidate = pre-vote
 role-candidate = candidate
 role-leader = leader
+# A node that still thinks it leads, although another one has replaced it.
+role-old-leader = old leader
 role-learner = learner
 condition-paused = paused
 condition-down = down
@@ -17,6 +19,8 @@ condition-removed = removed
 
 request-state-waiting = waiting
 request-state-acknowledged = acknowledged
+# A transaction whose comparison was false.
+request-state-refused = refused
 request-state-failed = failed
 request-state-unknown = unknown
 request-state-unknown-explained = No answer came. The request may have succeeded, or it may still succeed later.

@@ -1,10 +1,5 @@
 ### Clients and their requests: the Clients panel, and the cards in the picture.
 
-## A client’s card. A line has room for about 20 characters.
-
-client-card-name = client { $client }
-client-card-name-paused = client { $client } · paused
-
 ## The panel.
 
 clients-label = Clients

@@ -41,6 +41,8 @@ events-causes-none = No earlier history is kept.
 timeline-label = Event
 timeline-position = event { $event }, { $time }
 timeline-event = event { $event }
-timeline-band = term { $term } · { $leader }
-# For a narrow band: there is room for three or four characters.
-timeline-band-short = t{ $term }
+timeline-band = { $leader } leads term { $term }
+# The same where there is less room.
+timeline-band-short = { $leader } leads
+timeline-gap = no leader
+timeline-gap-for = no leader for { $time }

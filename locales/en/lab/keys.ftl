@@ -28,37 +28,23 @@ key-form-unknown = { $error } (it may still have succeeded)
 ## Layouts
 
 keys-layout = How keys are shown
-keys-layout-every-node = Every node
 keys-layout-table = Table
 keys-layout-documents = Documents
 
 ## In place of the keys
 
-keys-none-yet = No keys yet. Write one, and watch it reach one node after another.
 keys-none-here = No keys here.
 keys-node-down = This node is down. Its keys are still on its disk. Restart it to see them.
 keys-all-down = All nodes are down. Their keys are still on their disks. Restart a node to see them.
 
 ## Tables
 
-keys-every-node = Keys on every node
-keys-every-node-caption = The first 100 keys on every node
 keys-store = { $node }’s store, revision { $revision }
 keys-column-key = key
 keys-column-value = value
-# Beside a node’s name in a narrow column.
-keys-node-revision = rev { $revision }
 keys-revisions = created at revision { $created }, changed at { $changed }, version { $version }
 keys-more =
     { $count ->
         [one] and { $count } more key
        *[other] and { $count } more keys
     }
-
-## Marks on a value that differs from what most nodes have. They must fit a narrow column.
-
-keys-mark-missing = missing
-keys-mark-only-here = only here
-keys-mark-older = older
-keys-mark-newer = newer
-keys-mark-diverged = differs

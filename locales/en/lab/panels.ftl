@@ -1,4 +1,4 @@
-### The frame of the panels: tabs, splitters, the terminal’s prompt, and the banners above the cluster.
+### The frame of the panels: tabs, splitters, the terminal’s prompt, and the banners.
 
 ## Tabs. They share one row, so keep them short.
 
@@ -14,7 +14,7 @@ tab-charts = Charts
 tab-node = Node
 tab-settings = Settings
 tab-more = More
-tab-more-explained = All panels and tools
+tab-more-explained = All panels
 
 ## Bars that resize the parts of the lab
 
@@ -39,6 +39,9 @@ prompt-copy = Copy
 prompt-copied = Copied
 prompt-copy-failed = This browser doesn’t allow copying here
 prompt-clear = Clear
+# Lets the terminal fill the lab, and gives the picture its room back.
+prompt-enlarge = Enlarge
+prompt-shrink = Shrink
 
 ## Banners
 

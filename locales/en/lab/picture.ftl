@@ -2,21 +2,22 @@
 
 picture-loading = Loading the simulator…
 first-picture-blocked = The live cluster can’t run in this frame.
-# Stands beside the line between two groups of nodes. About nine letters fit.
-picture-partition = partition
+# A tag on a node that can’t reach a quorum. About nine letters fit.
+picture-cut-off = cut off
+picture-term = term { $term }
 
 ## The line above the picture.
 
-picture-quorum = quorum { $quorum } of { $voters }
-picture-quorum-explained = The quorum counts all configured voters, even those that can’t be reached.
 picture-restoring = Restoring the session
 picture-restoring-progress = Restoring the session: { $percent } %
 
-## Nodes, for screen readers. The last three sentences follow the first where they apply.
+## Nodes, for screen readers. The later sentences follow the first where they apply.
 
 picture-nodes = Nodes. Arrow keys move between them, and Enter opens a menu.
 # $standing is a role or a condition, such as “leader” or “down”.
 picture-node = { $node }: { $standing }, term { $term }. Its log ends at index { $last }. Its commit index is { $commit }.
+picture-node-without-term = { $node }: { $standing }.
+picture-node-cut-off = A partition keeps it from a quorum.
 picture-node-votes =
     { $needed ->
         [one] It needs { $needed } vote and has { $count }.
@@ -32,15 +33,12 @@ picture-tally =
         [one] { $count } vote, needs { $needed }
        *[other] { $count } votes, needs { $needed }
     }
-# With PreVote, a node asks whether it could win before it starts an election.
-picture-tally-pre-vote = asks first
 
 ## Explanations for a reader who points at a part of a node.
 
 picture-part-ring = This is { $node }’s election timer. Each heartbeat from the leader resets it. If it runs out, { $node } asks for votes.
-picture-part-ring-of-leader = { $node } is the leader, so it has no election timer. It sends heartbeats instead.
 picture-part-term = { $node } is in term { $term }. Each election starts a new term, with its own colour.
-picture-part-log = This is the end of { $node }’s log. Each square is an entry and shows its term. Filled entries are committed and safe. Dashed ones aren’t safe yet. An empty square is an entry that { $node } doesn’t have.
+picture-part-log = This is the end of { $node }’s log. Each cell is an entry, in the colour of its term. Filled entries are committed and safe. Dashed ones aren’t safe yet. A grey cell is an entry that { $node } doesn’t have.
 
 ## Links, for screen readers. The last three sentences follow a direction where they apply, here and in a link’s menu.
 
@@ -74,6 +72,7 @@ picture-flight-selected = { $flight }. { $content }
 ## The legend: shapes of messages.
 
 legend-title = How to read this
+legend-messages = Messages
 legend-heartbeat = heartbeat
 legend-entries = entries
 legend-reply = reply
@@ -83,11 +82,10 @@ legend-vote-refused = refused
 legend-snapshot = snapshot
 legend-lost = lost
 
-## The legend: parts of a node. About 35 letters fit. Text between backticks is bold.
+## The legend: parts of a node.
 
-legend-term = `t2` and colour: the term
-legend-ring = `Ring`: countdown to an election
-legend-disc = `Filled disc`: the leader
-legend-log = `Log`: filled is safe, dashed not yet
-# The same for screen readers, at any length.
-legend-node = A node. The tag t2 and the colour show its term. The ring counts down to an election. A filled disc is the leader. The squares are the node’s log. Filled entries are safe, and dashed ones aren’t safe yet.
+legend-nodes = Nodes and their logs. In the Cluster view, each term has its own colour.
+legend-leader = the leader
+legend-ring = a follower’s countdown to an election
+legend-committed = a committed entry: it is safe
+legend-pending = an entry that isn’t safe yet

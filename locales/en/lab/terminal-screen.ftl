@@ -9,6 +9,9 @@ terminal-earlier-lines =
        *[other] … { $count } earlier lines
     }
 terminal-waiting-for-answer = waiting for an answer…
+# Buttons below a wide table.
+terminal-sideways = Turn this table sideways
+terminal-as-printed = Show it as etcdctl printed it
 terminal-back-to-goal = Back to the goal
 # Stands before the next command of an example.
 terminal-type-label = Type:

@@ -36,7 +36,7 @@ export class Reader {
     this.read = await locator.elementHandle();
     await this.read.evaluate((element) => {
       const stage = document.querySelector(".lab-card").getBoundingClientRect();
-      const covered = matchMedia("(max-width: 1099px)").matches ? stage.bottom : 80;
+      const covered = matchMedia("(max-width: 999px)").matches ? stage.bottom : 80;
       scrollBy(0, element.getBoundingClientRect().top - Math.max(covered, 80) - 20);
     });
   }

@@ -80,7 +80,23 @@ enum Step {
     Following,
 }
 
+/// The place of a `lock` or `elect` command, as far as the command knows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Hold<'a> {
+    /// Its key: the name and its lease. Empty until it has a lease.
+    pub key: &'a str,
+    /// Whether it thinks that its key is the oldest.
+    pub is_owner: bool,
+}
+
 impl Held {
+    /// Its place; `None` if it only observes an election.
+    pub(super) fn hold(&self) -> Option<Hold<'_>> {
+        let observes = matches!(self.step, Step::Seeking | Step::Expecting | Step::Following);
+        let is_owner = matches!(self.step, Step::Showing | Step::Holding | Step::Running);
+        (!observes).then_some(Hold { key: &self.key, is_owner })
+    }
+
     /// `lock name [command …]`.
     pub(super) fn lock(
         name: &str,

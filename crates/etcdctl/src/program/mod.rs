@@ -30,6 +30,7 @@ pub use self::intake::{Intake, Taken};
 
 use self::account::Account;
 use self::held::Held;
+pub use self::held::Hold;
 use self::perf::Checking;
 use self::reading::Reading;
 use self::rounds::Rounds;
@@ -218,6 +219,11 @@ impl Program {
         let account = invocation.globals.user.as_ref();
         let account = account.map(|user| Box::new(Account::new(user)));
         Ok(Program { invocation: Box::new(invocation), endpoints, state, account })
+    }
+
+    /// Its place at a lock or in an election, if it wants one.
+    pub fn hold(&self) -> Option<Hold<'_>> {
+        if let State::Held(held) = &self.state { held.hold() } else { None }
     }
 
     /// Whether it runs until someone interrupts it.

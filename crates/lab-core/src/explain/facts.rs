@@ -332,6 +332,8 @@ pub enum Answer {
     Pending,
     /// The request succeeded, and was not a read.
     Done,
+    /// A transaction's comparison was false.
+    Refused,
     /// A read found one key with this value.
     Value(String),
     /// A read found this number of keys.

@@ -8,6 +8,7 @@ use sim::member::raft_core::{Data, Entry, Index, Payload, RoleKind};
 use sim::member::{Command, MemberChange, Proposal, Seat};
 use sim::{Cluster, Node};
 
+use crate::explain::cells::{entry_at, summary};
 use crate::explain::stage::others;
 use crate::explain::view::{LogEntryView, LogRowView, LogsView};
 use crate::explain::words::readable;
@@ -73,15 +74,8 @@ fn row(node: &Node, first: u64, last: u64) -> LogRowView {
         None => (stored.hard_state.commit, Index(0), stored.log.front().map(|entry| entry.index)),
     };
     let durable = node.disk().durable_index();
-    let entry = |index: u64| match raft {
-        Some(raft) => raft.log().get(Index(index)),
-        None => {
-            let place = index.checked_sub(stored.log.front()?.index.0)?;
-            stored.log.get(usize::try_from(place).ok()?)
-        }
-    };
     let cell = |index: u64| {
-        let entry = entry(index)?;
+        let entry = entry_at(node, index)?;
         Some(LogEntryView {
             index,
             term: entry.term.0,
@@ -90,6 +84,7 @@ fn row(node: &Node, first: u64, last: u64) -> LogRowView {
             durable: entry.index <= durable,
             conflicts: false,
             text: content(entry).to_string(),
+            word: summary(entry).0,
         })
     };
     let leads = raft.is_some_and(|raft| raft.role_kind() == RoleKind::Leader);
@@ -190,7 +185,8 @@ fn transaction(txn: &TxnRequest) -> Text {
     msg!("log-content-txn", compares = txn.compare.len(), operations).into()
 }
 
-fn operation(op: &RequestOp) -> Text {
+/// An operation of a transaction, as a command.
+pub(crate) fn operation(op: &RequestOp) -> Text {
     match op {
         RequestOp::Put(put) => command(&Command::Put(put.clone())),
         RequestOp::DeleteRange(range) => command(&Command::DeleteRange(range.clone())),

@@ -3,13 +3,15 @@
 //!
 //! Start reading at [`view`], which has most of these structs, and at [`facts`]. `stage` fills the
 //! structs, `narrate` reports events as they happen, `causes` finds out why, and `diagnose` finds
-//! the state of the cluster. `wording` turns facts into sentences, where they are shown.
+//! the state of the cluster. [`subjects`] has the data of the other views. `wording` turns facts into sentences, where they are shown.
 //!
 //! It reads clusters and never changes them. It does not know sessions; only its tests use them, to
 //! create clusters.
 
 pub mod advice;
+pub(crate) mod callers;
 pub(crate) mod causes;
+mod cells;
 mod diagnose;
 pub mod dials;
 pub mod documents;
@@ -27,6 +29,8 @@ pub(crate) mod requests;
 pub mod roster;
 pub mod rules;
 pub(crate) mod stage;
+pub mod subjects;
+pub(crate) mod uptime;
 pub mod view;
 mod wording;
 mod words;

@@ -199,6 +199,7 @@ fn item(event: &Event, fact: Fact) -> FeedItem {
         term: event.state.map_or(0, |state| state.term.0),
         fact,
         cause: event.cause.map(|cause| cause.0),
+        leader: None,
     }
 }
 

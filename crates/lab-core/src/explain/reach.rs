@@ -3,6 +3,8 @@
 use sim::member::raft_core::NodeId;
 use sim::{Cluster, Condition};
 
+use crate::explain::view::Side;
+
 /// Loss rate of a link that loses every message.
 const ALL_PPM: u32 = 1_000_000;
 
@@ -21,7 +23,8 @@ pub(crate) fn reaches(cluster: &Cluster, node: NodeId) -> Vec<NodeId> {
     reached
 }
 
-fn hear_each_other(cluster: &Cluster, one: NodeId, other: NodeId) -> bool {
+/// Whether the links between two nodes carry messages both ways.
+pub(crate) fn hear_each_other(cluster: &Cluster, one: NodeId, other: NodeId) -> bool {
     let carries = |from, to| {
         let link = cluster.link(from, to);
         link.is_open() && link.loss_ppm < ALL_PPM
@@ -39,6 +42,29 @@ pub(super) fn largest_group(cluster: &Cluster) -> Vec<NodeId> {
         }
     }
     largest
+}
+
+/// The `groups` with their voters. A node that is down joins a side that it could hear, or else a
+/// side of its own.
+pub(crate) fn sides(cluster: &Cluster, groups: &[Vec<u8>]) -> Vec<Side> {
+    let running = running_voters(cluster);
+    let side = |nodes: &Vec<u8>| {
+        let voters = running.iter().filter(|voter| nodes.contains(&voter.0)).count();
+        let has_quorum = nodes.iter().any(|id| cluster.reaches_quorum(NodeId(*id)));
+        Side { nodes: nodes.clone(), voters, has_quorum }
+    };
+    let mut sides: Vec<Side> = groups.iter().map(side).collect();
+    for down in cluster.nodes().filter(|node| node.is_crashed() && !groups.is_empty()) {
+        let hears = |id: &u8| hear_each_other(cluster, down.id(), NodeId(*id));
+        match sides.iter_mut().find(|side| side.nodes.iter().any(hears)) {
+            Some(side) => {
+                side.nodes.push(down.id().0);
+                sim::sort(&mut side.nodes);
+            }
+            None => sides.push(side(&vec![down.id().0])),
+        }
+    }
+    sides
 }
 
 /// Groups into which cut links divide the running nodes; empty if there is only one. Two nodes are

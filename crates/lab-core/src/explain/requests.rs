@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use sim::member::raft_core::{Index, NodeId, Payload, Term};
 use sim::member::{Command, Proposal, Request, Response};
-use sim::{CallId, Chunks, Cluster, Event, HistoryRecord, Outcome};
+use sim::{CallId, Chunks, Cluster, Event, HistoryRecord, LiveCall, Outcome};
 
+use crate::explain::callers::is_same;
 use crate::explain::facts::{Answer, Fate};
 use crate::explain::view::{Knows, RequestView};
 use crate::explain::words::readable;
@@ -49,26 +50,40 @@ pub(crate) struct Asked {
     pub(crate) ended: Option<(u64, u64)>,
     /// The latest server that received the request.
     pub(crate) node: Option<NodeId>,
+    /// The first server that the client tried.
+    pub(crate) endpoint: Option<NodeId>,
+    /// The request, as it was sent.
+    pub(crate) sent: Arc<Request>,
+    /// The key of the `lock` or `elect` command that made the call.
+    pub(crate) lock: Option<Arc<str>>,
+    /// For a confirmed watch: its first revision, and the first one that it hasn't reported yet.
+    pub(crate) watched: Option<(i64, i64)>,
 }
 
 impl Asked {
-    pub(crate) fn new(
-        call: CallId,
-        client: &str,
-        request: &str,
-        access: Access,
-        event: &Event,
-    ) -> Asked {
-        let (seq, at_micros) = (event.seq.0, event.at.0);
+    /// A call that has just started with `event`. `request` is its text.
+    pub(crate) fn new(call: &LiveCall, request: &str, lock: Option<&str>, event: &Event) -> Asked {
         Asked {
-            call,
-            client: client.into(),
+            call: call.id,
+            client: call.client.0.clone(),
             request: request.into(),
-            access,
-            seq,
-            at_micros,
+            access: Access::of(&call.request),
+            seq: event.seq.0,
+            at_micros: event.at.0,
             ended: None,
             node: None,
+            endpoint: call.endpoints.first().copied(),
+            sent: call.request.clone(),
+            lock: lock.map(Arc::from),
+            watched: None,
+        }
+    }
+
+    /// Records how far a watch has got, after a message.
+    pub(crate) fn note_told(&mut self, call: &LiveCall) {
+        if let Request::Watch { watch, .. } = &*call.request {
+            let next = watch.start_revision.0;
+            self.watched = Some((self.watched.map_or(next, |(first, _)| first), next));
         }
     }
 }
@@ -97,7 +112,11 @@ pub(crate) fn known(cluster: &Cluster, call: CallId) -> (Knows, Answer, Option<N
 
 /// The value that was read, or the number of keys.
 fn summary(response: &Response) -> Answer {
-    let Response::Range(found) = response else { return Answer::Done };
+    let found = match response {
+        Response::Range(found) => found,
+        Response::Txn(txn) if !txn.succeeded => return Answer::Refused,
+        _ => return Answer::Done,
+    };
     match found.kvs.as_slice() {
         [one] if !one.value.as_slice().is_empty() => {
             Answer::Value(readable(&one.value, VALUE_CHARS))
@@ -195,17 +214,11 @@ fn fate(cluster: &Cluster, call: CallId, logs: &[Seen]) -> Option<Fate> {
         })
     };
     let (_, asked) = calls().find(|(id, _)| *id == call)?;
-    let is_it = |command: &Command| match (asked, command) {
-        (Request::Put(asked), Command::Put(put)) => asked == put,
-        (Request::DeleteRange(asked), Command::DeleteRange(range)) => asked == range,
-        (Request::Txn(asked), Command::Txn(txn)) => asked == txn,
-        _ => false,
-    };
     let like = || calls().filter(|(_, request)| *request == asked);
     let acknowledged =
         like().filter(|(id, _)| matches!(cluster.outcome(*id), Some(Outcome::Ok { .. }))).count();
     let unsettled = like().count() - acknowledged;
-    let found: Vec<&Seen> = logs.iter().filter(|seen| is_it(&seen.command)).collect();
+    let found: Vec<&Seen> = logs.iter().filter(|seen| is_same(asked, &seen.command)).collect();
     let committed: Vec<&&Seen> = found.iter().filter(|seen| seen.committed).collect();
     let compacted = cluster.nodes().any(|node| node.disk().stored().snapshot.is_some());
     match (committed.last(), found.last()) {

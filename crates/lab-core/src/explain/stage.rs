@@ -4,64 +4,54 @@ use std::cmp::Reverse;
 
 use sim::member::Micros;
 use sim::member::kv_core::{KeyValue, RangeRequest};
-use sim::member::raft_core::{Body, Index, Message, NodeSet, ProgressState, Raft, RoleKind, Rule};
+use sim::member::raft_core::{Body, Message, NodeSet, ProgressState, Raft, RoleKind, Rule};
 use sim::{Cluster, Fate, Flight, Node, Sent};
 
 use crate::explain::causes::content;
+use crate::explain::cells::last_cells;
 use crate::explain::diagnose::diagnose;
 use crate::explain::facts::ViolationView;
 use crate::explain::narrate::Narrator;
-use crate::explain::reach::groups;
-use crate::explain::requests::{Asked, known};
+use crate::explain::reach::{groups, sides};
 use crate::explain::view::{
-    ClientView, Condition, Disk, FlightKind, FlightView, Flow, KeyRow, LinkView, LogCell, NodeView,
-    ProgressView, QuorumView, Role, Seat, StageView, StoreView, TimerView, VotesView,
+    Condition, Disk, FlightKind, FlightView, Flow, KeyRow, LinkView, NodeView, ProgressView,
+    QuorumView, Role, Seat, StageView, StoreView, TimerView, VotesView,
 };
 use crate::explain::words::readable;
 
-/// Number of cells in a log strip under a node.
-const LOG_CELLS: u64 = 6;
-/// Maximum number of keys per node.
-const KEYS_MAX: i64 = 100;
-/// Maximum length of a value.
-const VALUE_CHARS: usize = 200;
-/// Maximum number of keys, and length of their values, if only one store is shown.
+/// Maximum number of keys in a store's view, and length of their values.
 const STORE: (i64, usize) = (400, 4_000);
 
 /// Minimum sync latency of a disk that is shown as slow.
 pub(crate) const SLOW_DISK: Micros = Micros(50_000);
 
-/// Whether to list the keys of the stores.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Stores {
-    /// List them.
-    Listed,
-    /// Leave them out, without reading them.
-    LeftOut,
-}
-
-/// Creates the view of the whole cluster. `asked` is the last call of each client.
-pub(crate) fn stage<'a>(
-    cluster: &Cluster,
-    narrator: &Narrator,
-    asked: impl Iterator<Item = (&'a str, &'a Asked)>,
-    stores: Stores,
-) -> StageView {
+/// Creates the view of the whole cluster, without its clients.
+pub(crate) fn stage(cluster: &Cluster, narrator: &Narrator) -> StageView {
     let config = cluster.configuration();
     let voters = u8::try_from(config.voters.len()).unwrap_or(u8::MAX);
     let quorum = voters / 2 + 1;
     let running = cluster.nodes().filter(|n| n.is_running() && config.is_voter(n.id())).count();
+    let mut nodes: Vec<NodeView> = Vec::new();
+    for node in cluster.nodes() {
+        let mut view = node_view(cluster, node);
+        let known = nodes.iter().flat_map(|other| &other.log);
+        view.log = last_cells(node, (view.commit, view.last_index), known);
+        nodes.push(view);
+    }
+    let groups = groups(cluster);
     StageView {
         seq: cluster.seq().0,
         now_micros: cluster.now().0,
         next_micros: cluster.next_at().map(|at| at.0),
-        nodes: cluster.nodes().map(|node| node_view(cluster, node, stores)).collect(),
+        nodes,
         links: links(cluster),
         flights: flights(cluster),
         lost: narrator.lost().to_vec(),
         usual_link: (cluster.settings().latency.0, cluster.settings().loss_ppm),
-        clients: asked.map(|(name, asked)| client(cluster, name, asked)).collect(),
-        groups: groups(cluster),
+        clients: Vec::new(),
+        stuck: None,
+        sides: sides(cluster, &groups),
+        groups,
         leader: cluster.leader().map(|node| node.0),
         diagnosis: diagnose(cluster, narrator.lately()),
         quorum: QuorumView {
@@ -122,7 +112,7 @@ fn role(kind: RoleKind) -> Role {
     }
 }
 
-fn node_view(cluster: &Cluster, node: &Node, stores: Stores) -> NodeView {
+fn node_view(cluster: &Cluster, node: &Node) -> NodeView {
     let mut view = of_disk(cluster, node);
     let Some(member) = node.member() else { return view };
     let raft = member.raft();
@@ -133,16 +123,10 @@ fn node_view(cluster: &Cluster, node: &Node, stores: Stores) -> NodeView {
     view.commit = raft.commit().0;
     view.applied = raft.last_applied().0;
     view.last_index = raft.last_index().0;
-    view.log = log_cells(raft);
     view.timer = timer(cluster, node);
     view.votes = votes(raft);
     view.progress = others(raft);
     view.revision = member.store().revision().0;
-    if stores == Stores::Listed
-        && let Ok(found) = member.store().range(&RangeRequest::all().limit(KEYS_MAX))
-    {
-        view.keys = found.kvs.iter().map(|kv| key_row(kv, VALUE_CHARS)).collect();
-    }
     view
 }
 
@@ -150,13 +134,6 @@ fn node_view(cluster: &Cluster, node: &Node, stores: Stores) -> NodeView {
 fn of_disk(cluster: &Cluster, node: &Node) -> NodeView {
     let stored = node.disk().stored();
     let commit = stored.hard_state.commit;
-    let mut log: Vec<LogCell> = Vec::new();
-    if node.member().is_none() {
-        for entry in stored.log.iter().skip(stored.log.len().saturating_sub(LOG_CELLS as usize)) {
-            let (index, term) = (entry.index.0, entry.term.0);
-            log.push(LogCell { index, term, committed: entry.index <= commit });
-        }
-    }
     let durable = node.disk().durable_index().0;
     NodeView {
         id: node.id().0,
@@ -170,12 +147,11 @@ fn of_disk(cluster: &Cluster, node: &Node) -> NodeView {
         applied: 0,
         durable,
         last_index: durable,
-        log,
+        log: Vec::new(),
         timer: None,
         votes: None,
         progress: Vec::new(),
         revision: 0,
-        keys: Vec::new(),
         clock_ppm: u64::from(node.clock_rate_ppm()),
         disk: disk(cluster, node),
     }
@@ -189,19 +165,6 @@ fn disk(cluster: &Cluster, node: &Node) -> Disk {
     } else {
         Disk::Slow
     }
-}
-
-fn log_cells(raft: &Raft) -> Vec<LogCell> {
-    let last = raft.last_index().0;
-    let mut cells = Vec::new();
-    let mut index = last.saturating_sub(LOG_CELLS - 1).max(1);
-    while index <= last {
-        if let Some(term) = raft.log().term(Index(index)) {
-            cells.push(LogCell { index, term: term.0, committed: index <= raft.commit().0 });
-        }
-        index += 1;
-    }
-    cells
 }
 
 fn timer(cluster: &Cluster, node: &Node) -> Option<TimerView> {
@@ -349,19 +312,5 @@ fn shape(message: &Message) -> FlightKind {
         | Body::ReadIndex { .. }
         | Body::ReadIndexReply { .. }
         | Body::TimeoutNow => FlightKind::Other,
-    }
-}
-
-/// A client's last request, and its state as the client knows it.
-fn client(cluster: &Cluster, name: &str, asked: &Asked) -> ClientView {
-    let (knows, answer, node) = known(cluster, asked.call);
-    ClientView {
-        name: name.to_owned(),
-        node: node.or(asked.node).map(|node| node.0),
-        request: asked.request.to_string(),
-        knows,
-        answer,
-        since_micros: asked.at_micros,
-        paused: false,
     }
 }

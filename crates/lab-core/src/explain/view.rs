@@ -30,8 +30,12 @@ pub struct StageView {
     pub usual_link: (u64, u32),
     /// Clients that have sent requests.
     pub clients: Vec<ClientView>,
+    /// An earlier write that timed out and is still in a log.
+    pub stuck: Option<ClientView>,
     /// Groups of running nodes that hear each other, if there is more than one.
     pub groups: Vec<Vec<u8>>,
+    /// The same groups, with the nodes that are down.
+    pub sides: Vec<Side>,
     /// The leader, as defined by the language's word `leader`.
     pub leader: Option<u8>,
     /// The state of the cluster, for the status line.
@@ -52,6 +56,17 @@ impl StageView {
             .iter()
             .any(|node| matches!(node.condition, Condition::Running | Condition::Paused))
     }
+}
+
+/// One side of a partition.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Side {
+    /// Its nodes, in order.
+    pub nodes: Vec<u8>,
+    /// Number of its running voters.
+    pub voters: usize,
+    /// Whether one of its nodes reaches a quorum.
+    pub has_quorum: bool,
 }
 
 /// State of the cluster, shown above the stage. `Display` gives its sentences.
@@ -124,8 +139,6 @@ pub struct NodeView {
     pub progress: Vec<ProgressView>,
     /// The revision of its store.
     pub revision: i64,
-    /// The keys of its store, in order (the first hundred).
-    pub keys: Vec<KeyRow>,
     /// Clock speed in parts per million; 1,000,000 is exact.
     pub clock_ppm: u64,
     /// State of its disk.
@@ -185,7 +198,7 @@ pub enum Role {
 }
 
 /// One cell of a log strip.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogCell {
     /// Index in the log.
     pub index: u64,
@@ -193,6 +206,10 @@ pub struct LogCell {
     pub term: u64,
     /// Whether this node knows it to be committed.
     pub committed: bool,
+    /// The entry in one word, such as the value that it puts.
+    pub text: String,
+    /// The key that it changes; empty if there is none.
+    pub key: String,
 }
 
 /// An election timer: full at `start_micros`, empty at `end_micros`.
@@ -385,14 +402,58 @@ pub struct ClientView {
     pub node: Option<u8>,
     /// Its request: `put name joe`.
     pub request: String,
-    /// State of the request, as the client knows it.
-    pub knows: Knows,
-    /// The answer or error.
-    pub answer: Answer,
-    /// When it sent the request.
-    pub since_micros: u64,
+    /// The event at which it sent the request.
+    pub seq: u64,
+    /// What became of the request.
+    pub verdict: Verdict,
+    /// For a write that is in a log and isn't committed: its copies.
+    pub copies: Option<CopyCount>,
     /// Whether it is frozen (`pause client`).
     pub paused: bool,
+}
+
+/// What became of a request, as its client knows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// It looks for a server that it can reach.
+    Connecting,
+    /// No answer has come yet.
+    Waiting,
+    /// A watch is running.
+    Watching,
+    /// It waits for a lock.
+    Queued,
+    /// It thinks that it holds a lock.
+    Holding,
+    /// The request succeeded.
+    Done,
+    /// A read gave this answer.
+    Read(Answer),
+    /// A transaction's comparison was false.
+    Refused,
+    /// The client gave up.
+    Interrupted,
+    /// No answer came in time.
+    TimedOut,
+    /// No server could be reached.
+    Unreachable,
+    /// The server went away before it answered.
+    HungUp,
+    /// The store has reached its quota.
+    StoreFull,
+    /// The revision was compacted.
+    Compacted,
+    /// Any other error, in etcd's own words.
+    Error(String),
+}
+
+/// Copies of a log entry on the disks of voters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CopyCount {
+    /// Number of voters that have saved it.
+    pub saved: usize,
+    /// Number of copies that commit it.
+    pub needed: usize,
 }
 
 /// The client that writes by itself, as a switch.
@@ -436,6 +497,8 @@ pub struct FeedItem {
     pub fact: Fact,
     /// The event that caused it.
     pub cause: Option<u64>,
+    /// The leader that can commit afterwards, and its term.
+    pub leader: Option<(u8, u64)>,
 }
 
 /// A window of the logs: nodes × index.
@@ -498,6 +561,8 @@ pub struct LogEntryView {
     pub conflicts: bool,
     /// Its content: `put name john`.
     pub text: String,
+    /// Its content in one word: `john`.
+    pub word: String,
 }
 
 /// A client's request and its outcome.

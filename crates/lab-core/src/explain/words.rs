@@ -21,7 +21,9 @@ pub(crate) fn join(nodes: &[NodeId]) -> String {
 /// are written as `\xff`.
 pub(crate) fn readable(bytes: &Bytes, chars: usize) -> String {
     let mut text = String::new();
-    for chunk in bytes.as_slice().utf8_chunks() {
+    // A character takes at most four bytes, so the rest can't be shown.
+    let shown = chars.saturating_add(1).saturating_mul(4);
+    for chunk in bytes.as_slice().get(..shown).unwrap_or(bytes.as_slice()).utf8_chunks() {
         for letter in chunk.valid().chars() {
             if letter.is_ascii_control() && !matches!(letter, '\n' | '\t') {
                 escape(letter as u8, &mut text);

@@ -24,7 +24,8 @@ use crate::explain::facts::Fact;
 use crate::explain::journal::Journal;
 use crate::explain::narrate::{self, Narrator};
 use crate::explain::requests::Asked;
-use crate::explain::view::{FeedItem, GoalView, TerminalEntry};
+use crate::explain::uptime::Uptime;
+use crate::explain::view::{FeedItem, GoalView, Mark, TerminalEntry};
 
 /// The recorded trace, if it is wanted: see [`super::Session::keep_trace`].
 pub(super) type Trace = Option<Vec<Traced>>;
@@ -43,8 +44,9 @@ pub(super) struct Live {
     pub(super) feed: Chunks<Arc<FeedItem>>,
     pub(super) narrator: Narrator,
     pub(super) journal: Journal,
-    /// The last call of each client.
-    pub(super) asked: BTreeMap<ClientName, Asked>,
+    pub(super) uptime: Uptime,
+    /// The last call of each client, as a position in `calls`.
+    pub(super) asked: BTreeMap<ClientName, usize>,
     /// All calls of all clients.
     pub(super) calls: Chunks<Asked>,
     /// Number of failed `until`s and `assert`s.
@@ -70,6 +72,11 @@ pub(super) struct Live {
     goals: Vec<GoalState>,
 }
 
+/// Position of a call in [`Live::calls`]. Call IDs start at 1.
+fn place_of(call: CallId) -> usize {
+    usize::try_from(call.0).map_or(usize::MAX, |id| id.wrapping_sub(1))
+}
+
 impl Live {
     /// A new cluster below a terminal with these entries.
     pub(super) fn new(
@@ -88,6 +95,7 @@ impl Live {
             feed: Chunks::default(),
             narrator: Narrator::default(),
             journal: Journal::default(),
+            uptime: Uptime::default(),
             asked: BTreeMap::new(),
             calls: Chunks::default(),
             failed_checks: 0,
@@ -169,12 +177,14 @@ impl Live {
 
     /// Updates feed, goals and running commands after an event.
     fn note(&mut self, event: &Event) {
+        self.uptime.observe(&self.cluster, event);
         for item in self.narrator.tell(&self.cluster, event) {
             self.tell(item);
         }
         match event.kind {
             EventKind::Return => self.tell_return(event),
             EventKind::Request => self.note_server(event),
+            EventKind::Notify => self.note_told(event),
             _ => {}
         }
         for (_, judge) in &mut self.standing {
@@ -189,7 +199,12 @@ impl Live {
         self.reap_finished();
     }
 
-    pub(super) fn tell(&mut self, item: FeedItem) {
+    /// Adds an item to the feed.
+    pub(super) fn tell(&mut self, mut item: FeedItem) {
+        if !matches!(item.mark, Mark::Client | Mark::Commit) {
+            self.uptime.update(&self.cluster);
+        }
+        item.leader = self.uptime.leader();
         if let Fact::BecameLeader { .. } | Fact::SteppedDown { .. } | Fact::Violated(_) = item.fact
         {
             self.remark_on_event(item.fact.clone());
@@ -222,10 +237,17 @@ impl Live {
         }
     }
 
-    /// Call IDs start at 1.
+    /// Records how far a watch has got.
+    fn note_told(&mut self, event: &Event) {
+        if let Some(call) = event.call.and_then(|call| self.cluster.live_call(call))
+            && let Some(asked) = self.calls.get_mut(place_of(call.id))
+        {
+            asked.note_told(call);
+        }
+    }
+
     fn asked_mut(&mut self, call: CallId) -> Option<&mut Asked> {
-        let place = usize::try_from(call.0).ok()?.checked_sub(1)?;
-        self.calls.get_mut(place)
+        self.calls.get_mut(place_of(call))
     }
 
     /// Foreground commands of all clients.

@@ -55,7 +55,6 @@ use self::timeline::{Moment, Recorded, Timeline};
 use self::travel::{Branch, Past};
 use crate::explain::journal::LogLine;
 use crate::explain::pace::{Happening, happening};
-use crate::explain::stage::Stores;
 use crate::explain::view::{FeedItem, GoalView, StageView, TerminalEntry};
 use crate::lesson::GoalData;
 
@@ -526,12 +525,12 @@ impl Session {
 
     /// View of the whole cluster.
     pub fn stage(&self) -> StageView {
-        self.views().view(Stores::Listed)
+        self.views().picture()
     }
 
     /// Views of this moment for the picture and the panels.
     pub fn views(&self) -> Views<'_> {
-        Views { live: &self.live }
+        Views { live: &self.live, inherited: &self.timeline.files }
     }
 
     /// What a viewer wants to follow at this moment.

@@ -13,7 +13,7 @@ use sim::{Call, CallError, CallId, ClientId, Event, EventKind, Outcome};
 
 use super::live::{Live, Trace};
 use super::running::{Process, Running, WaitingFor};
-use crate::explain::requests::{Access, Asked};
+use crate::explain::requests::Asked;
 use crate::explain::view::PieceKind;
 use crate::explain::{narrate, remarks};
 
@@ -320,7 +320,7 @@ impl Live {
             let (id, event) = self.cluster.call(call);
             let is_first = process.calls.is_empty() && begins;
             process.calls.push((ask.tag, id));
-            self.note_call(client, &process.words, id, &event, is_first);
+            self.note_call(client, process, id, &event, is_first);
             events.push(event);
         }
         events
@@ -365,21 +365,21 @@ impl Live {
     fn note_call(
         &mut self,
         client: &ClientName,
-        words: &str,
+        process: &Process,
         call: CallId,
         event: &Event,
         is_first: bool,
     ) {
         if is_first {
-            self.tell(narrate::asked(event, client.as_str(), words));
+            self.tell(narrate::asked(event, client.as_str(), &process.words));
         }
-        let request = self.cluster.live_call(call).map(|call| &*call.request);
-        let access = request.map_or(Access::Other, Access::of);
-        let asked = Asked::new(call, client.as_str(), &without_leading_flags(words), access, event);
-        let renews = matches!(request, Some(Request::Lease(LeaseRequest::KeepAlive(_))));
+        let Some(call) = self.cluster.live_call(call) else { return };
+        let lock = process.program.hold().map(|hold| hold.key);
+        let asked = Asked::new(call, &without_leading_flags(&process.words), lock, event);
+        let renews = matches!(*call.request, Request::Lease(LeaseRequest::KeepAlive(_)));
         // A lock that is renewed in the background is still waited for, or held.
         if is_first || !renews {
-            self.asked.insert(client.clone(), asked.clone());
+            self.asked.insert(client.clone(), self.calls.len());
         }
         self.calls.push(asked);
     }

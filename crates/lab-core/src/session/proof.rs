@@ -165,6 +165,7 @@ mod tests {
             kind: GoalKind::Reach,
             predicate: "down = 0".to_owned(),
             start: String::new(),
+            view: None,
             hints: Vec::new(),
             because: String::new(),
         };

@@ -232,6 +232,7 @@ mod tests {
             text: String::new(),
             kind,
             predicate: predicate.to_owned(),
+            view: None,
             hints: Vec::new(),
             because: String::new(),
         };

@@ -1,33 +1,69 @@
 //! Views of a session's current moment, for the picture and the panels.
 
+use etcdctl::program::Files;
+
 use super::live::Live;
+use super::process::Cause;
 use crate::explain::dials::{self, SettingsView};
 use crate::explain::inspect::{self, NodeDetail};
 use crate::explain::journal::LogLine;
-use crate::explain::stage::{self, Stores};
-use crate::explain::view::{LogsView, RequestView, StageView, StoreView};
-use crate::explain::{logs, requests};
+use crate::explain::subjects::{RunningProgram, Source, Subject, View};
+use crate::explain::view::{LogsView, RequestView, StageView, StoreView, Verdict};
+use crate::explain::{callers, logs, requests, stage};
 
 /// Reads a session at its current event. [`super::Session::views`] creates it.
 #[derive(Clone, Copy, Debug)]
 pub struct Views<'a> {
     pub(super) live: &'a Live,
+    /// Files that were there before this cluster started.
+    pub(super) inherited: &'a Files,
 }
 
 impl<'a> Views<'a> {
-    /// View of the cluster without the keys of its stores, for the diagram.
+    /// View of the cluster and its clients.
     pub fn picture(self) -> StageView {
-        self.view(Stores::LeftOut)
+        let Live { cluster, narrator, calls, asked, paused, .. } = self.live;
+        let mut view = stage::stage(cluster, narrator);
+        let programs = self.programs();
+        for (name, place) in asked {
+            let Some(asked) = calls.get(*place) else { continue };
+            let mut client = callers::client(cluster, asked);
+            client.paused = paused.contains(name);
+            let mut holds = programs.iter().filter_map(|program| program.hold);
+            match holds.find(|hold| Some(hold.key) == asked.lock.as_deref()) {
+                Some(hold) if hold.is_owner => client.verdict = Verdict::Holding,
+                Some(_) => client.verdict = Verdict::Queued,
+                None => {}
+            }
+            view.clients.push(client);
+        }
+        view.stuck = callers::stuck(cluster, calls);
+        view
     }
 
-    pub(super) fn view(self, stores: Stores) -> StageView {
-        let asked = self.live.asked.iter().map(|(name, asked)| (name.as_str(), asked));
-        let live = self.live;
-        let mut view = stage::stage(&live.cluster, &live.narrator, asked, stores);
-        for client in &mut view.clients {
-            client.paused = live.paused.iter().any(|paused| paused.as_str() == client.name);
+    /// The data that a view needs besides [`Views::picture`].
+    pub fn subject(self, view: View) -> Subject {
+        let Live { cluster, uptime, calls, files, .. } = self.live;
+        let (inherited, programs) = (self.inherited, self.programs());
+        Source { cluster, uptime, calls, files, inherited, programs }.read(view)
+    }
+
+    fn programs(self) -> Vec<RunningProgram<'a>> {
+        let mut programs = Vec::new();
+        for running in &self.live.running {
+            let Some(process) = running.process() else { continue };
+            let unread = process.missed.iter().find_map(|cause| match cause {
+                Cause::Told(_, _, told) => told.events.first().map(|event| event.kv.mod_revision.0),
+                _ => None,
+            });
+            programs.push(RunningProgram {
+                client: running.client.as_str(),
+                is_paused: self.live.paused.contains(&running.client),
+                hold: process.program.hold(),
+                unread,
+            });
         }
-        view
+        programs
     }
 
     /// Details of a node; `None` if it does not exist.

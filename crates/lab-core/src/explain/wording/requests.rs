@@ -13,6 +13,7 @@ impl fmt::Display for Answer {
             Answer::Pending => Ok(()),
             // As etcdctl prints it.
             Answer::Done => f.write_str("OK"),
+            Answer::Refused => f.write_str("FAILURE"),
             Answer::Value(text) | Answer::Error(text) => f.write_str(text),
             Answer::Keys(count) => msg!("answer-keys", count).fmt(f),
             Answer::Compacted => msg!("answer-compacted").fmt(f),
