@@ -1,9 +1,8 @@
 //! Reports a lesson's goals to `static/book/book.js`, which marks them in the text and saves the
 //! reader's progress.
 
-use std::collections::BTreeMap;
-
 use lab_core::explain::view::GoalView;
+use sim::VecMap;
 
 use crate::platform::host;
 use crate::session_controller::SessionController;
@@ -17,7 +16,7 @@ pub(super) struct Goals {
     /// The goals, and the number of lines that the reader needed.
     state: Option<(Vec<GoalView>, Option<usize>)>,
     /// The trace hash of each goal's run.
-    runs: BTreeMap<String, u64>,
+    runs: VecMap<String, u64>,
 }
 
 impl Goals {

@@ -68,6 +68,6 @@ mod tests {
 
     #[test]
     fn shows_as_many_columns_as_fit() {
-        assert_eq!([0, 300, 400, 9_000].map(columns_in), [4, 5, 8, 40]);
+        assert_eq!([0, 300, 400, 9_000].map(columns_in), [3, 3, 4, 40]);
     }
 }

@@ -133,7 +133,7 @@ mod tests {
             total_size: 20_480,
             store,
         };
-        [("b.db".to_owned(), File::Snapshot(snapshot))].into()
+        Files::from_iter([("b.db".to_owned(), File::Snapshot(snapshot))])
     }
 
     fn etcdutl(line: &str, release: Release) -> (String, Option<(String, File)>) {

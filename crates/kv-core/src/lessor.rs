@@ -179,7 +179,7 @@ impl Lessor {
     fn by_expiry(&self) -> Vec<Deadline> {
         let mut order = self.deadlines.clone();
         // Leases that expire at the same time stay in order of their IDs.
-        order.sort_by_key(|deadline| deadline.expiry_micros);
+        crate::sort_by_key(&mut order, |deadline| deadline.expiry_micros);
         order
     }
 

@@ -104,6 +104,7 @@ mod range;
 mod record;
 mod request;
 mod saved_hash;
+mod sort;
 mod store;
 mod transaction;
 mod txn;
@@ -125,6 +126,7 @@ pub use request::{
     SortOrder, SortTarget, prefix_end,
 };
 pub use saved_hash::{RecordHash, saved_hash};
+pub use sort::{sort, sort_by_key};
 pub use store::Store;
 pub use txn::{
     Compare, CompareResult, CompareTarget, MAX_TXN_OPS, RequestOp, ResponseOp, TxnRequest,

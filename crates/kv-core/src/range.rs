@@ -139,6 +139,6 @@ fn sort(kvs: &mut [KeyValue], request: &RangeRequest) {
     };
     let descends = request.sort_order == SortOrder::Descend;
     if descends || request.sort_target != SortTarget::Key {
-        kvs.sort_by(|a, b| if descends { compare(b, a) } else { compare(a, b) });
+        crate::sort::sort_by(kvs, |a, b| if descends { compare(b, a) } else { compare(a, b) });
     }
 }

@@ -81,8 +81,8 @@ mod proposal;
 mod reads;
 mod release;
 mod saved;
-mod sort;
 mod users;
+mod vec_map;
 mod watches;
 mod writes;
 
@@ -102,5 +102,5 @@ pub use proposal::{Command, MAX_REQUEST_BYTES, Proposal, ProposalId};
 pub use raft_core;
 pub use release::{DelRange, Release, Ways};
 pub use saved::{Saved, SnapshotDigests};
-pub use sort::{sort, sort_by_key};
+pub use vec_map::VecMap;
 pub use watches::Told;

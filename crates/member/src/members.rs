@@ -123,7 +123,7 @@ impl Members {
     pub(crate) fn first(voters: impl IntoIterator<Item = NodeId>) -> Members {
         let record = |node| MemberRecord { node, seat: Seat::Voter, started: true };
         let mut list: Vec<MemberRecord> = voters.into_iter().map(record).collect();
-        crate::sort_by_key(&mut list, |member| MemberId::of(member.node));
+        kv_core::sort_by_key(&mut list, |member| MemberId::of(member.node));
         Members { list, removed: Vec::new() }
     }
 

@@ -14,7 +14,7 @@ use crate::users::Users;
 
 impl Users {
     fn is_root(&self, user: &Identity) -> bool {
-        self.users.get(&*user.name).is_some_and(|user| user.roles.contains(ROOT))
+        self.users.get(&*user.name).is_some_and(|user| user.roles.contains_key(ROOT))
     }
 
     /// Whether this client has signed in, if it must.
@@ -66,13 +66,13 @@ impl Users {
 
     /// Whether the permissions of a user's roles together cover a range.
     fn covers(&self, user: &Identity, wanted: &Span, access: Access) -> bool {
-        let roles = self.users.get(&*user.name).into_iter().flat_map(|user| &user.roles);
+        let roles = self.users.get(&*user.name).into_iter().flat_map(|user| user.roles.keys());
         let permissions = roles.filter_map(|role| self.roles.get(role)).flatten();
         let mut spans: Vec<Span> = permissions
             .filter(|it| it.access == access || it.access == Access::ReadWrite)
             .map(|it| Span::new(&it.key, Some(&it.range_end)))
             .collect();
-        crate::sort_by_key(&mut spans, |span| span.first.clone());
+        kv_core::sort_by_key(&mut spans, |span| span.first.clone());
         // Up to where all is covered.
         let mut covered = wanted.first.clone();
         for span in spans {
@@ -114,7 +114,10 @@ impl Users {
             AuthRequest::Authenticate { .. } | AuthRequest::Status => Ok(()),
             AuthRequest::UserGet(name) if **name == *user.name => Ok(()),
             AuthRequest::RoleGet(role)
-                if self.users.get(&*user.name).is_some_and(|user| user.roles.contains(role)) =>
+                if self
+                    .users
+                    .get(&*user.name)
+                    .is_some_and(|user| user.roles.contains_key(role)) =>
             {
                 Ok(())
             }

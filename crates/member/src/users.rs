@@ -3,8 +3,7 @@
 //! They are part of the replicated state. As long as nobody has changed them, they have no effect on
 //! its digest or its saved form.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::VecMap;
 use serde::{Deserialize, Serialize};
 
 use crate::auth::{
@@ -17,15 +16,15 @@ use crate::permissions::OPEN;
 pub(crate) struct Users {
     pub(crate) is_enabled: bool,
     changes: u64,
-    pub(crate) users: BTreeMap<String, User>,
+    pub(crate) users: VecMap<String, User>,
     /// Permissions by key.
-    pub(crate) roles: BTreeMap<String, Vec<Permission>>,
+    pub(crate) roles: VecMap<String, Vec<Permission>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct User {
     password: Option<Password>,
-    pub(crate) roles: BTreeSet<String>,
+    pub(crate) roles: VecMap<String, ()>,
 }
 
 impl Users {
@@ -79,7 +78,7 @@ impl Users {
             }
             AuthRequest::UserGet(name) => {
                 let user = self.users.get(name).ok_or(AuthError::UserNotFound)?;
-                return Ok(AuthAnswer::Names(user.roles.iter().cloned().collect()));
+                return Ok(AuthAnswer::Names(user.roles.keys().cloned().collect()));
             }
             AuthRequest::UserList => {
                 return Ok(AuthAnswer::Names(self.users.keys().cloned().collect()));
@@ -93,7 +92,7 @@ impl Users {
             }
             AuthRequest::Enable => {
                 let root = self.users.get(ROOT).ok_or(AuthError::NoRootUser)?;
-                if !root.roles.contains(ROOT) {
+                if !root.roles.contains_key(ROOT) {
                     return Err(AuthError::NoRootRole);
                 }
                 self.is_enabled = true;
@@ -101,7 +100,7 @@ impl Users {
             }
             AuthRequest::Disable if !self.is_enabled => return Ok(AuthAnswer::Done),
             AuthRequest::UserGrantRole { name, role }
-                if self.users.get(name).is_some_and(|user| user.roles.contains(role)) =>
+                if self.users.get(name).is_some_and(|user| user.roles.contains_key(role)) =>
             {
                 return Ok(AuthAnswer::Done);
             }
@@ -122,7 +121,7 @@ impl Users {
                 return Err(AuthError::UserExists);
             }
             AuthRequest::UserAdd { name, password } => {
-                let user = User { password: *password, roles: BTreeSet::new() };
+                let user = User { password: *password, roles: VecMap::new() };
                 self.users.insert(name.clone(), user);
             }
             AuthRequest::UserDelete(name) if self.is_enabled && name == ROOT => {
@@ -141,13 +140,13 @@ impl Users {
                 if !is_known {
                     return Err(AuthError::RoleNotFound);
                 }
-                user.roles.insert(role.clone());
+                user.roles.insert(role.clone(), ());
             }
             AuthRequest::UserRevokeRole { name, role } => {
                 if self.is_enabled && name == ROOT && role == ROOT {
                     return Err(AuthError::Invalid);
                 }
-                if !self.user(name)?.roles.remove(role) {
+                if self.user(name)?.roles.remove(role).is_none() {
                     return Err(AuthError::RoleNotGranted);
                 }
             }

@@ -1,8 +1,8 @@
 //! Flags, as the real program's pflag library reads them.
 
-use std::collections::BTreeMap;
 use std::slice;
 
+use sim::VecMap;
 use sim::member::Release;
 
 use super::{WatchVariables, go};
@@ -77,7 +77,7 @@ pub(super) enum Value {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Given {
     /// Flags by name.
-    pub(super) flags: BTreeMap<&'static str, Value>,
+    pub(super) flags: VecMap<&'static str, Value>,
     /// Arguments that are not flags.
     pub(super) positional: Vec<String>,
     /// Number of arguments before `--`, if there is one.

@@ -17,8 +17,7 @@ mod rounds;
 mod users;
 mod watch;
 
-use std::collections::BTreeMap;
-
+use sim::VecMap;
 use sim::member::kv_core::{LeaseId, WatchResponse};
 use sim::member::raft_core::NodeId;
 use sim::member::{
@@ -56,7 +55,7 @@ const WARNING: Micros = Micros(2_000_000);
 const ONLY: Tag = 0;
 
 /// Files and directories of the reader's machine, by name.
-pub type Files = BTreeMap<String, File>;
+pub type Files = VecMap<String, File>;
 
 /// An event that a program reacts to.
 #[derive(Clone, Copy, Debug)]

@@ -1,8 +1,9 @@
 //! `check perf`: 50 clients write for a minute what a small cluster has to take, and the command
 //! judges how that went (etcdctl `check.go`).
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
+use sim::VecMap;
 use sim::member::kv_core::{DeleteRangeRequest, PutRequest, RangeRequest, Revision};
 use sim::member::raft_core::NodeId;
 use sim::member::{Consistency, Identity, MaintenanceRequest, Micros, Request, Response};
@@ -39,7 +40,7 @@ pub(super) struct Checking {
     waiting: u8,
     written: u64,
     took: Vec<Micros>,
-    errors: BTreeMap<String, u64>,
+    errors: VecMap<String, u64>,
     /// How long the writes took, all in all.
     total: Micros,
     /// Servers whose files are still to be tidied up.
@@ -67,7 +68,7 @@ impl Checking {
             waiting: 0,
             written: 0,
             took: Vec::new(),
-            errors: BTreeMap::new(),
+            errors: VecMap::new(),
             total: Micros(0),
             untidy: VecDeque::new(),
         }
@@ -133,7 +134,7 @@ impl Checking {
             None => self.took.push(turn.here.now - sent),
             Some(error) => {
                 let error = print::error_text(client.invocation, error);
-                *self.errors.entry(error).or_default() += 1;
+                *self.errors.get_or_insert_with(error, || 0) += 1;
             }
         }
         if self.waiting > 0 {
@@ -214,7 +215,7 @@ impl Checking {
         if !passed {
             turn.say("FAIL: too many errors\n");
         }
-        for (error, count) in &self.errors {
+        for (error, count) in self.errors.iter() {
             turn.say(&format!("FAIL: ERROR({error}) -> {count}\n"));
         }
         let written = self.took.len() as u64 * 1_000_000;

@@ -58,6 +58,10 @@ fn answers_match_the_model() {
         let mut loaded: Store = postcard::from_bytes(&bytes).expect("what was saved");
         assert_eq!(loaded, store, "seed {seed}");
         assert_eq!((loaded.hash(), loaded.size()), (store.hash(), store.size()), "seed {seed}");
+        // A loaded store counts its pairs again, and the other one has kept count.
+        let totals = |store: &Store| (store.key_count(), store.live_size());
+        assert_eq!(totals(&loaded), totals(&store), "seed {seed}");
+        assert_eq!(store.key_count(), store.pairs().count() as u64, "seed {seed}");
         assert_eq!(loaded.hash_kv(Revision(0)), store.hash_kv(Revision(0)), "seed {seed}");
         for _ in 0..40 {
             step(&mut draw, &mut loaded, &mut model, seed);

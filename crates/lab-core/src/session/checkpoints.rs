@@ -1,8 +1,7 @@
 //! Saved states for time travel: many near the newest event, few further back.
 
-use std::collections::BTreeMap;
-
 use super::live::Live;
+use sim::VecMap;
 
 /// Events between two checkpoints. A seek replays about this many at most.
 pub(super) const EVERY: u64 = 2_000;
@@ -17,7 +16,7 @@ const MOST: usize = 150;
 /// Checkpoints of a timeline by event. There is always one at event 0.
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoints {
-    kept: BTreeMap<u64, Live>,
+    kept: VecMap<u64, Live>,
     /// Events between two checkpoints further back.
     gap: u64,
 }
@@ -25,12 +24,12 @@ pub(super) struct Checkpoints {
 impl Checkpoints {
     /// The checkpoints of a new timeline.
     pub(super) fn of(start: &Live) -> Checkpoints {
-        Checkpoints { kept: BTreeMap::from([(0, start.clone())]), gap: EVERY_SPARSE }
+        Checkpoints { kept: VecMap::from_iter([(0, start.clone())]), gap: EVERY_SPARSE }
     }
 
     /// The last checkpoint at or before an event.
     pub(super) fn nearest(&self, event: u64) -> Option<(u64, &Live)> {
-        self.kept.range(..=event).next_back().map(|(at, live)| (*at, live))
+        self.kept.iter().rfind(|(at, _)| **at <= event).map(|(at, live)| (*at, live))
     }
 
     /// Saves this state.
@@ -64,7 +63,7 @@ impl Checkpoints {
     /// each new one: removing many at once would take long.
     fn thin_out(&mut self, event: u64) {
         for _ in 0..2 {
-            let old: Vec<u64> = self.kept.range(..event).map(|(at, _)| *at).collect();
+            let old: Vec<u64> = self.kept.keys().copied().take_while(|at| *at < event).collect();
             let mut between = old.windows(3);
             let Some(&[_, spare, _]) = between.find(|it| it[2] - it[0] <= self.gap) else { return };
             self.kept.remove(&spare);

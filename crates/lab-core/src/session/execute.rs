@@ -127,7 +127,8 @@ impl Live {
             Command::Assign(assignments) | Command::Export(assignments) => {
                 for Assignment { name, value } in assignments {
                     let value = value.expand(&|name| self.variable(client, name));
-                    let variables = self.variables.entry(client.clone()).or_default();
+                    let variables =
+                        self.variables.get_or_insert_with(client.clone(), Default::default);
                     match command {
                         Command::Assign(_) => variables.assign(name, value),
                         _ => variables.export(name, value),
@@ -136,7 +137,7 @@ impl Live {
                 Output::default()
             }
             Command::Unset(names) => {
-                self.variables.entry(client.clone()).or_default().unset(names);
+                self.variables.get_or_insert_with(client.clone(), Default::default).unset(names);
                 Output::default()
             }
             Command::Jobs => self.jobs(client),
@@ -210,7 +211,7 @@ impl Live {
         id: u64,
         traced: &mut Trace,
     ) -> Option<Output> {
-        if self.paused.contains(&client) {
+        if self.paused.contains_key(&client) {
             let message = format!("client {client} is paused: `resume client {client}`");
             return Some(terminal::refused(&message));
         }
@@ -285,7 +286,7 @@ impl Live {
 
     /// Freezes a client.
     fn pause_client(&mut self, client: &ClientName) -> Output {
-        if self.paused.insert(client.clone()) {
+        if self.paused.insert(client.clone(), ()).is_none() {
             return Output::default();
         }
         terminal::refused(&format!("client {client} is paused already"))
@@ -293,7 +294,7 @@ impl Live {
 
     /// Lets a client go on, with all that it has missed.
     fn resume_client(&mut self, client: &ClientName) -> Output {
-        if !self.paused.remove(client) {
+        if self.paused.remove(client).is_none() {
             return terminal::refused(&format!("client {client} is not paused"));
         }
         self.quiet_until = Micros(0);

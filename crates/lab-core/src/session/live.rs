@@ -3,7 +3,6 @@
 //! All of it follows from the timeline, so it can be discarded and recreated. A checkpoint is a
 //! clone of it.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use etcdctl::Output;
@@ -11,6 +10,7 @@ use etcdctl::program::Files;
 use script::ClientName;
 use script::predicate::Predicate;
 use script::shell::Variables;
+use sim::VecMap;
 use sim::member::Micros;
 use sim::member::kv_core::LeaseId;
 use sim::{CallId, Chunks, Cluster, Event, EventKind, Settings};
@@ -46,7 +46,7 @@ pub(super) struct Live {
     pub(super) journal: Journal,
     pub(super) uptime: Uptime,
     /// The last call of each client, as a position in `calls`.
-    pub(super) asked: BTreeMap<ClientName, usize>,
+    pub(super) asked: VecMap<ClientName, usize>,
     /// All calls of all clients.
     pub(super) calls: Chunks<Asked>,
     /// Number of failed `until`s and `assert`s.
@@ -63,9 +63,9 @@ pub(super) struct Live {
     pub(super) interactive: bool,
     /// See [`super::timeline::Timeline::interactive_from`].
     pub(super) interactive_from: u64,
-    pub(super) variables: BTreeMap<ClientName, Variables>,
+    pub(super) variables: VecMap<ClientName, Variables>,
     /// Clients whose programs are frozen.
-    pub(super) paused: BTreeSet<ClientName>,
+    pub(super) paused: VecMap<ClientName, ()>,
     /// Judges of predicates that depend on the past. They have observed every event.
     pub(super) standing: Vec<(Predicate, Judge)>,
     parsed_goals: Vec<ParsedGoal>,
@@ -96,7 +96,7 @@ impl Live {
             narrator: Narrator::default(),
             journal: Journal::default(),
             uptime: Uptime::default(),
-            asked: BTreeMap::new(),
+            asked: VecMap::new(),
             calls: Chunks::default(),
             failed_checks: 0,
             running: Vec::new(),
@@ -105,8 +105,8 @@ impl Live {
             leases: Vec::new(),
             interactive: true,
             interactive_from: 0,
-            variables: BTreeMap::new(),
-            paused: BTreeSet::new(),
+            variables: VecMap::new(),
+            paused: VecMap::new(),
             standing: judges.collect(),
             parsed_goals: goals.to_vec(),
             goals: Vec::new(),
@@ -331,8 +331,8 @@ impl Live {
     /// that came with a link or file, if the session did.
     pub(super) fn goals(
         &self,
-        reached: &BTreeMap<String, u64>,
-        borrowed: Option<&BTreeMap<String, u64>>,
+        reached: &VecMap<String, u64>,
+        borrowed: Option<&VecMap<String, u64>>,
     ) -> Vec<GoalView> {
         self.goals
             .iter()

@@ -101,7 +101,7 @@ impl Live {
         let mut quiet_until = Micros(u64::MAX);
         for (place, running) in self.running.iter().enumerate() {
             let Some(process) = running.process() else { continue };
-            if self.paused.contains(&running.client) {
+            if self.paused.contains_key(&running.client) {
                 continue;
             }
             if process.due_at() <= now {
@@ -204,7 +204,7 @@ impl Live {
         let mut running = self.running.remove(place);
         let WaitingFor::Program(process) = &mut running.waits_for else { return Vec::new() };
         let process = Arc::make_mut(process);
-        if self.paused.contains(&running.client) {
+        if self.paused.contains_key(&running.client) {
             process.missed.push_back(cause.clone());
             self.running.insert(place, running);
             return Vec::new();

@@ -1,11 +1,10 @@
 //! The goals that a session has reached. Time travel, undo and reset don't take them back.
 
-use std::collections::BTreeMap;
-
 use super::Proof;
+use sim::VecMap;
 
 /// Goal IDs, each with the event that first reached it.
-type Events = BTreeMap<String, u64>;
+type Events = VecMap<String, u64>;
 
 /// Whose lines reached a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,7 +21,7 @@ pub(super) struct Reached {
     own: Events,
     borrowed: Events,
     /// The reader's latest run that reached each goal.
-    pub(super) proofs: BTreeMap<String, Proof>,
+    pub(super) proofs: VecMap<String, Proof>,
 }
 
 impl Reached {
@@ -32,7 +31,7 @@ impl Reached {
             ReachedBy::Reader => &mut self.own,
             ReachedBy::Link => &mut self.borrowed,
         };
-        goals.entry(id).or_insert(event);
+        goals.get_or_insert_with(id, || event);
     }
 
     /// The reader's goals.
@@ -47,7 +46,7 @@ impl Reached {
 
     /// The goals to save with a timeline, the reader's first.
     pub(super) fn to_save(&self, timeline: ReachedBy) -> impl Iterator<Item = (String, u64)> {
-        let borrowed = self.borrowed(timeline).into_iter().flatten();
+        let borrowed = self.borrowed(timeline).into_iter().flat_map(Events::iter);
         let borrowed = borrowed.filter(|(id, _)| !self.own.contains_key(*id));
         self.own.iter().chain(borrowed).map(|(id, event)| (id.clone(), *event))
     }
@@ -62,8 +61,8 @@ impl Reached {
 
     /// Forgets the reader's goals and their runs.
     pub(super) fn forget_own(&mut self) {
-        self.own.clear();
-        self.proofs.clear();
+        self.own = Events::new();
+        self.proofs = VecMap::new();
     }
 
     /// Marks all goals as those of a link or file.

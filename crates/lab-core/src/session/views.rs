@@ -25,10 +25,10 @@ impl<'a> Views<'a> {
         let Live { cluster, narrator, calls, asked, paused, .. } = self.live;
         let mut view = stage::stage(cluster, narrator);
         let programs = self.programs();
-        for (name, place) in asked {
+        for (name, place) in asked.iter() {
             let Some(asked) = calls.get(*place) else { continue };
             let mut client = callers::client(cluster, asked);
-            client.paused = paused.contains(name);
+            client.paused = paused.contains_key(name);
             let mut holds = programs.iter().filter_map(|program| program.hold);
             match holds.find(|hold| Some(hold.key) == asked.lock.as_deref()) {
                 Some(hold) if hold.is_owner => client.verdict = Verdict::Holding,
@@ -58,7 +58,7 @@ impl<'a> Views<'a> {
             });
             programs.push(RunningProgram {
                 client: running.client.as_str(),
-                is_paused: self.live.paused.contains(&running.client),
+                is_paused: self.live.paused.contains_key(&running.client),
                 hold: process.program.hold(),
                 unread,
             });

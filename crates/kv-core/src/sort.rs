@@ -7,14 +7,17 @@ use std::cmp::Ordering;
 
 /// Sorts items by a key. Items with equal keys keep their order.
 pub fn sort_by_key<T, Key: Ord>(items: &mut [T], key: impl Fn(&T) -> Key) {
-    for (one, other) in swaps(items.len(), &|a, b| key(&items[a]).cmp(&key(&items[b]))) {
-        items.swap(one, other);
-    }
+    sort_by(items, |a, b| key(a).cmp(&key(b)));
 }
 
 /// Sorts items.
 pub fn sort<T: Ord>(items: &mut [T]) {
-    for (one, other) in swaps(items.len(), &|a, b| items[a].cmp(&items[b])) {
+    sort_by(items, T::cmp);
+}
+
+/// Sorts items with a comparison. Equal items keep their order.
+pub(crate) fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
+    for (one, other) in swaps(items.len(), &|a, b| compare(&items[a], &items[b])) {
         items.swap(one, other);
     }
 }
