@@ -25,7 +25,7 @@ function readTerminal() {
 
 /// A person at a page with a lab.
 export class Learner {
-  /// Waits until the lab runs, pauses it, and sets it to run fast from then on.
+  /// Waits until the lab runs, pauses it, shows the view of the cluster, and sets it to run fast from then on.
   static async at(page) {
     const learner = new Learner(page);
     page.on("dialog", (dialog) => assert.fail(`a dialog: ${dialog.message()}`));
@@ -39,6 +39,7 @@ export class Learner {
     this.prompt = page.getByRole("textbox", { name: "Command" });
     this.timeline = page.getByRole("slider", { name: "Event" });
     this.speed = page.getByRole("combobox", { name: "Speed" });
+    this.view = page.getByRole("combobox", { name: "View" });
     this.menu = page.getByRole("menu");
     this.diagnosis = page.locator(".diagnosis").getByRole("status");
   }
@@ -51,8 +52,25 @@ export class Learner {
     await this.page.locator(".tabs, .story").first().waitFor({ state: "attached" });
     const more = this.button("More");
     if ((await more.count()) > 0) await more.click();
-    // The home page has no choice of speed.
-    if ((await this.speed.count()) > 0) await this.speed.selectOption("10");
+    if ((await this.view.count()) > 0) await this.view.selectOption("cluster");
+    await this.setsSpeed("10");
+  }
+
+  /// Chooses a speed, if the page has that choice. A lesson has it among its tools.
+  async setsSpeed(speed) {
+    if ((await this.speed.count()) > 0) return void (await this.speed.selectOption(speed));
+    if ((await this.page.locator("#tab-tools").count()) === 0) return;
+    await this.withTools(() => this.speed.selectOption(speed));
+  }
+
+  /// Runs `use` while the tools are in sight, and then goes back to the panel that was open.
+  async withTools(use) {
+    const { page } = this;
+    if ((await page.locator(".tools").count()) > 0) return use();
+    const [before] = await page.locator('[role="tab"][aria-selected="true"]').evaluateAll((tabs) => tabs.map((tab) => tab.id));
+    await this.open("Tools");
+    await use();
+    await page.locator(`#${before ?? "tab-tools"}`).click();
   }
 
   button(name) {
@@ -108,14 +126,15 @@ export class Learner {
 
   // The cluster
 
-  /// Every node, as a screen reader reads its disc: `{ id, role, term, log, committed }`.
+  /// Every node, as a screen reader reads its disc: `{ id, role, term, log, committed }`. Only the view of the cluster has
+  /// the numbers.
   async nodes() {
     const labels = await this.page
       .getByRole("button", { name: /^n\d: / })
       .evaluateAll((found) => found.map((element) => element.getAttribute("aria-label")));
     return labels.map((label) => {
       const [, id, role, term, log, committed] =
-        /^n(\d): ([\w -]+), term (\d+)\. Its log ends at index (\d+)\. Its commit index is (\d+)/.exec(label) ??
+        /^n(\d): ([\w -]+)(?:, term (\d+)\. Its log ends at index (\d+)\. Its commit index is (\d+))?\./.exec(label) ??
         assert.fail(`a disc says ${label}`);
       return { id: +id, role, term: +term, log: +log, committed: +committed };
     });
@@ -168,7 +187,7 @@ export class Learner {
     });
   }
 
-  /// On a narrow screen the terminal is a panel like the others. All panels come a moment after the cluster.
+  /// In a small window the terminal is a panel like the others. All panels come a moment after the cluster.
   async atTerminal() {
     await this.prompt.or(this.page.getByRole("tab", { name: /^Terminal/ })).first().waitFor();
     if ((await this.prompt.count()) === 0) await this.open("Terminal");

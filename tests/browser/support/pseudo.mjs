@@ -50,7 +50,7 @@ function collectTexts(skipped) {
   texts.push(...document.title.split(": ").map((text) => ({ text, place: "title", mayBeLesson: true })));
   for (const element of document.body.querySelectorAll("*")) {
     const place = `${element.closest("[class]")?.getAttribute("class")} ${element.localName}`;
-    const mayBeLesson = !element.closest("#lab, button, summary") || !!element.closest(".current-goal, details.more > summary");
+    const mayBeLesson = !element.closest("#lab, button, summary") || !!element.closest(".current-goal, .stage-description, details.more > summary");
     const own = [...element.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE).map((node) => node.data);
     const labels = ["aria-label", "aria-valuetext", "title", "placeholder", "alt"].map((name) => element.getAttribute(name));
     const styled = ["::before", "::after"].flatMap((part) => getComputedStyle(element, part).content.match(/"[^"]*"/g) ?? []);
@@ -71,7 +71,7 @@ const course = letters((await readAll(path.join(root, "lessons"), /\.(md|toml)$/
 export async function englishOn(page, skipped, allowed) {
   const found = new Set();
   for (const { text, place, mayBeLesson } of await page.evaluate(collectTexts, skipped)) {
-    const parts = text.split(/[\u0400-\u04ff·]+/).filter((part) => !(mayBeLesson && course.includes(letters(part))));
+    const parts = text.split(/[\u0400-\u04ff·;]+/).filter((part) => !(mayBeLesson && course.includes(letters(part))));
     const words = parts.flatMap((part) => part.match(/[\w./:=-]*[a-z]{2}[\w./:=-]*/gi) ?? []).map((word) => word.replace(/[.:]+$/, ""));
     const english = words.filter((word) => !allowed.test(word));
     if (english.length > 0) found.add(`${english.join(" ")} (${place}: ${text.trim().slice(0, 80)})`);

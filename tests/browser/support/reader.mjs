@@ -11,7 +11,7 @@ const KEY_MS = Number(process.env.RAFT_LAB_KEY_MS ?? 150);
 
 /// The screens to read lessons on.
 export const SCREENS = {
-  laptop: { viewport: { width: 1366, height: 768 } },
+  laptop: { viewport: { width: 1366, height: 650 } },
   small: { viewport: { width: 1280, height: 720 } },
   large: { viewport: { width: 1920, height: 1080 } },
   phone: { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true },
@@ -44,7 +44,7 @@ export class Reader {
   /// Closes the terminal where it covers the text.
   async closesPanel() {
     const tab = this.page.getByRole("tab", { name: "Terminal", selected: true });
-    if ((await tab.count()) > 0) await tab.click();
+    if ((await tab.count()) > 0 && this.page.viewportSize().width < 1000) await tab.click();
   }
 
   /// Opens the cluster of a goal's own, by the link beside the solved goal or by the one in its text.
@@ -110,12 +110,16 @@ export class Reader {
     assert.ok(wanted, `the reader does not know how to see \`${what}\`: teach it in reader.mjs`);
     const [pattern, seen] = wanted;
     const [, ...found] = pattern.exec(what);
+    // Terms and logs are in the view of the cluster.
+    const view = (await learner.view.count()) > 0 ? await learner.view.inputValue() : "cluster";
+    if (view !== "cluster") await learner.view.selectOption("cluster");
     await until(what, async () => {
       // The text for screen readers updates later.
       const diagnosis = await this.page.locator(".diagnosis p").first().innerText();
       const newest = (await learner.terminal.locator(".entry").allInnerTexts()).slice(-2).join("\n");
       return seen({ nodes: await learner.nodes(), diagnosis, newest }, ...found);
     });
+    if (view !== "cluster") await learner.view.selectOption(view);
   }
 
   /// Waits for this much virtual time: `3s`, `500ms`.
@@ -128,7 +132,7 @@ export class Reader {
 
   /// The virtual time on the page, in seconds.
   async seconds() {
-    const shown = await this.page.locator(".moment-time").innerText();
+    const shown = await this.page.locator(".moment-time").textContent();
     return Number(shown.replaceAll(/[^\d.]/g, ""));
   }
 }
@@ -155,7 +159,7 @@ const agreed = ({ nodes }) => {
   const [first, ...others] = nodes.filter(({ role }) => !["down", "removed", "not started"].includes(role));
   return others.every(({ log, committed }) => log === first.log && committed === first.log) && first.committed === first.log;
 };
-const leaders = ({ nodes }) => nodes.filter(({ role }) => role === "leader").length;
+const leaders = ({ nodes }) => nodes.filter(({ role }) => role.endsWith("leader")).length;
 // The line above the picture names a leader only if it reaches a quorum.
 const leader = ({ diagnosis }) => /n(\d) leads term \d+(?: and|;)/.exec(diagnosis)?.[1];
 

@@ -20,13 +20,17 @@ const docs = path.join(root, "docs/screens");
 // A run into another folder leaves the docs alone.
 const inDocs = new Set(process.env.RAFT_LAB_SCREENS === undefined ? await readdir(docs) : []);
 
-const SIZES = { wide: [1280, 900], tablet: [768, 1024], phone: [360, 740] };
+const SIZES = { wide: [1280, 900], laptop: [1366, 650], tablet: [768, 1024], phone: [360, 740] };
 const THEMES = ["light", "dark"];
 
 // Lines for several views.
 const KEYS = ["etcdctl put name john", "etcdctl put city Oslo", "etcdctl put course distributed-systems"];
 const PARTED = [...KEYS, "set check-quorum off", "partition n1 n2 | n3 n4 n5", "advance 3s", "etcdctl --endpoints=n4 put name joan"];
 const STALE = [...PARTED, "client b etcdctl --endpoints=n2 put name joe &", "advance 300ms"];
+const TWO_WRITES = [
+  "advance 2s", "partition n1 n2 | n3 n4 n5", "until leaders = 2", "etcdctl --endpoints=n1 put city Rome",
+  "etcdctl --endpoints=n3 put city Lima", "advance 300ms",
+];
 const OUTAGE = [
   ...KEYS, "crash leader", "etcdctl put city Bergen", "until leader", "etcdctl put name joan", "restart",
   "etcdctl put city Narvik", "crash n1", "crash n2", "crash n3", "etcdctl put name joe --command-timeout=1s",
@@ -64,7 +68,13 @@ const menuOf = (target) => async (learner) => {
 const VIEWS = [
   { name: "home", page: "index.html" },
   { name: "lesson-elections", page: "elections.html", lines: ["crash leader", "advance 600ms"] },
-  { name: "lesson-partitions", page: "partitions.html", lines: PARTED },
+  { name: "lesson-partitions", page: "partitions.html", lines: TWO_WRITES },
+  { name: "view-copies", page: "reads.html", lines: ["isolate n3", "etcdctl put colour green", "client b etcdctl get colour --consistency=s"] },
+  { name: "view-history", page: "back-up-and-restore.html", lines: ["etcdctl del --prefix /people/"] },
+  { name: "view-seats", page: "quorum-arithmetic.html", lines: [...Array(3).fill("crash follower"), "etcdctl put colour blue"] },
+  { name: "view-disks", page: "store-is-full.html", lines: ["repeat 60 etcdctl put report $text", "advance 1s"] },
+  { name: "view-availability", page: "restart-without-outage.html", lines: ["crash n1", "advance 5s", "restart", "advance 5s"] },
+  { name: "view-clients", page: "leases-and-locks.html", lines: ["pause client a", "advance 15s"] },
   { name: "sandbox", page: "sandbox.html", lines: KEYS },
   { name: "panel-terminal", page: "sandbox.html", lines: ["status", ...KEYS, "etcdctl get name -w table"], open: (learner) => learner.atTerminal() },
   { name: "panel-keys", page: "sandbox.html", lines: PARTED, open: panel("Keys") },
@@ -139,7 +149,7 @@ const settled = (page) =>
 
 // On a narrow screen, the panel for typing covers the text, so close it again.
 async function closePanel(page) {
-  if ((await page.getByRole("tab", { name: "Tools" }).count()) === 0) return;
+  if (page.viewportSize().width >= 1000) return;
   const open = page.getByRole("tab", { selected: true });
   if ((await open.count()) > 0) await open.click();
 }
@@ -179,8 +189,8 @@ async function give(learner, { lines, stops, back = 0 }) {
 async function arrange(view, page) {
   const learner = new Learner(page);
   await page.locator(".play").waitFor();
-  // The home page has no choice of speed.
-  if ((await learner.speed.count()) > 0) await learner.speed.selectOption("max");
+  await page.locator(".tabs, .story").first().waitFor({ state: "attached" });
+  await learner.setsSpeed("max");
   if (view.lines !== undefined) await give(learner, view);
   await closePanel(page);
   await page.evaluate(() => document.activeElement?.blur());

@@ -94,13 +94,9 @@ describe("stores and logs", () => {
       await learner.ask(`etcdctl --endpoints=n${id} put city Oslo`);
       await learner.ask(`etcdctl --endpoints=n${id} put name john`);
       await learner.type("advance 1s");
-      await learner.open("Keys");
-      const table = region(learner, "Keys on every node");
-      const cells = async (key) =>
-        table.getByRole("row").filter({ has: learner.page.getByRole("rowheader", { name: key, exact: true }) })
-          .getByRole("cell").allInnerTexts();
+      await learner.view.selectOption("copies");
       await until("the cut node's store is seen to differ", async () =>
-        /older/.test((await cells("city"))[cut - 1]) && (await cells("name"))[cut - 1] === "missing",
+        /city.*Rome.*stale.*name.*missing/s.test(await learner.page.locator(".stage-description").textContent()),
       );
     }));
 

@@ -84,7 +84,7 @@ test("Tab goes from a word to its meaning, which has no scroll bar on a phone", 
 test("a solution plays, and its goals are kept after a reload", ({ lab }) =>
   lab.visit("partitions.html", {}, async (page) => {
     const learner = await Learner.at(page);
-    await learner.speed.selectOption("100");
+    await learner.setsSpeed("100");
     await learner.button("Play all solutions").click();
     await page.getByText("All done").waitFor();
     await page.reload();

@@ -69,10 +69,11 @@ describe("the picture", () => {
   test("explains the parts of a node to a mouse", ({ lab }) =>
     lab.visit("sandbox.html", {}, async (page) => {
       // Then the nodes have a log.
-      await (await Learner.at(page)).type("until agreed");
+      const learner = await Learner.at(page);
+      await learner.type("until agreed");
       const tip = page.locator(".tip-of-part");
-      const { x, y, r } = await disc(page, 1);
-      for (const [dx, dy, says] of [[-1.17, 0, /election timer/], [0.86, -0.86, /is in term 1/], [0, 1.65, /n1’s log/]]) {
+      const { x, y, r } = await disc(page, (await learner.nodes()).find(({ role }) => role === "follower").id);
+      for (const [dx, dy, says] of [[1.05, 0, /election timer/], [-1.2, -0.72, /is in term 1/], [0, 1.45, /n\d’s log/]]) {
         await page.mouse.move(x + dx * r, y + dy * r);
         await tip.filter({ hasText: says }).waitFor();
       }
@@ -86,7 +87,7 @@ describe("the picture", () => {
       const { x, y, r } = await disc(page, 1);
       const devtools = await page.context().newCDPSession(page);
       const touch = (type, points) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints: points });
-      await touch("touchStart", [{ x: x - 1.17 * r, y }]);
+      await touch("touchStart", [{ x: x + 1.05 * r, y }]);
       await appears(page.locator(".tip-of-part").filter({ hasText: /election timer/ }));
       await touch("touchEnd", []);
       assert.equal(await learner.menu.count(), 0);
@@ -105,8 +106,10 @@ describe("the picture", () => {
       await page.mouse.up();
       await learner.gave("partition n1 n2 | n3 n4 n5");
       assert.equal(await learner.menu.count(), 0, "no menu opens");
+      const sides = page.locator(".sheet text", { hasText: "quorum" });
+      await appears(sides.first());
       await learner.button("Undo the cut").click();
-      await until("the links work again", async () => (await page.locator('.arc[data-state="cut"]').count()) === 0);
+      await until("the links work again", async () => (await sides.count()) === 0);
     }));
 });
 
@@ -120,7 +123,7 @@ test("a finger that swipes up over the picture scrolls the page and cuts nothing
     assert.equal(await page.locator('.cut-line, .arc[data-state="cut"]').count(), 0);
   }));
 
-test("a phone has room for the text and the next goal, and a tap makes the stage large", ({ lab }) =>
+test("a phone has room for the text and the next goal, and a tap on the picture moves nothing", ({ lab }) =>
   lab.visit("elections.html", { ...SCREENS.phone, viewport: { width: 390, height: 664 } }, async (page) => {
     const learner = new Learner(page);
     await alive(page);
@@ -131,10 +134,11 @@ test("a phone has room for the text and the next goal, and a tap makes the stage
     await page.evaluate(() => window.scrollTo(0, 600));
     const card = await page.locator(".lab-card").boundingBox();
     const tabs = await page.locator(".tabs").boundingBox();
-    assert.ok(tabs.y - (card.y + card.height) >= 350, `${tabs.y - (card.y + card.height)} px of text`);
+    assert.ok(tabs.y - (card.y + card.height) >= 310, `${tabs.y - (card.y + card.height)} px of text`);
     const scrolled = await page.evaluate(() => scrollY);
     await learner.node(1).click();
-    await until("a large stage", async () => (await page.locator(".lab-card").boundingBox()).height > card.height + 100);
+    await learner.menu.waitFor();
+    assert.deepEqual(await page.locator(".lab-card").boundingBox(), card);
     assert.equal(await page.evaluate(() => scrollY), scrolled);
     await page.keyboard.press("Escape");
     await goal.click();

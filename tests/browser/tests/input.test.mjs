@@ -67,7 +67,7 @@ describe("bad input", () => {
       await learner.open("Keys");
       const key = page.getByRole("textbox", { name: "Key" });
       const value = page.getByRole("textbox", { name: "Value" });
-      const table = page.getByRole("region", { name: "Keys on every node" });
+      const table = page.getByRole("region", { name: /^n\d’s store/ });
       const title = await page.title();
       const elements = () => page.locator("img, .lab svg[onload], script:not([src]):not([type])").count();
       const before = await elements();

@@ -44,7 +44,7 @@ describe("lessons", () => {
         assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), lesson.title);
         assert.deepEqual(await accessibilityFaults(page), []);
         assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "it scrolls sideways");
-        await learner.speed.selectOption("1000");
+        await learner.setsSpeed("1000");
         if (lesson.goals.some(({ start }) => start)) await solveOwnClusters(learner, lesson);
         else await learner.button("Play all solutions").click();
         await until("every goal is reached", async () => (await reached(page)).length === lesson.goals.length);
@@ -109,7 +109,7 @@ describe("lessons", () => {
       lab.visit(lesson.name, {}, async (page) => {
         const learner = await Learner.at(page);
         await unfold(page);
-        await learner.speed.selectOption("1000");
+        await learner.setsSpeed("1000");
         for (const button of await page.locator("[data-run]").all()) {
           const steps = await listing(button.locator("xpath=../following-sibling::pre[1]"));
           const typed = steps.map(({ typed }) => typed);
@@ -156,6 +156,7 @@ describe("lessons", () => {
         await page.reload();
         await learner.button("Play").waitFor();
         assert.equal(await learner.playing(), false, "time stands still");
+        await learner.view.selectOption("cluster");
         assert.deepEqual(await state(), left);
         await learner.arrives();
 
@@ -193,7 +194,7 @@ describe("lessons", () => {
         const played = await plays();
         assert.deepEqual(await reached(page), lesson.goals.map(({ id }) => id));
         for (const line of solution(lesson)) assert.ok(played.lines.some((one) => one.line === line), `${line} was given`);
-        await learner.speed.selectOption("1000");
+        await learner.setsSpeed("1000");
         assert.deepEqual(await plays(), played);
       }));
   }
@@ -202,7 +203,7 @@ describe("lessons", () => {
     lab.visit("elections.html", {}, async (page) => {
       const learner = await Learner.at(page);
       const before = (await learner.lines()).length;
-      await learner.speed.selectOption("story");
+      await learner.setsSpeed("story");
       await learner.button("Play all solutions").click();
       const caption = page.locator(".caption");
       await appears(caption.getByText("The leader crashes"));
@@ -225,7 +226,7 @@ describe("lessons", () => {
   test("what the reader had before a listing ran is one click away", ({ lab }) =>
     lab.visit("first-commands.html", {}, async (page) => {
       const learner = await Learner.at(page);
-      await learner.speed.selectOption("1000");
+      await learner.setsSpeed("1000");
       await learner.ask("etcdctl put mine 1");
       const mine = await learner.lines();
       for (const undo of [page.locator("[data-undo]"), learner.button("Undo").first()]) {
@@ -252,10 +253,11 @@ describe("lessons", () => {
     lab.visit("key-value-versus-tables.html", {}, async (page) => {
       const tabs = page.getByRole("tab");
       await tabs.first().waitFor();
-      assert.deepEqual(await tabs.allInnerTexts(), ["Keys"]);
+      assert.deepEqual(await tabs.allInnerTexts(), ["Keys", "Tools"]);
       assert.equal(await page.getByRole("button", { name: "Partition…" }).count(), 0);
       await page.getByRole("button", { name: "More", exact: true }).click();
-      assert.equal(await tabs.count(), 8);
+      assert.equal(await tabs.count(), 9);
+      await page.getByRole("tab", { name: "Tools" }).click();
       await page.getByRole("button", { name: "Partition…" }).waitFor();
       await page.getByRole("combobox", { name: "Speed" }).waitFor();
       assert.equal(await page.getByRole("button", { name: "More", exact: true }).count(), 0);

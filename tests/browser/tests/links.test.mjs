@@ -11,7 +11,7 @@ import { describe, MATRIX, matrixUnless, test } from "../support/test.mjs";
 
 const clipboard = { permissions: ["clipboard-read", "clipboard-write"] };
 
-const notice = (page) => page.locator(".lab-card").getByRole("status").filter({ hasText: /link|Link|Saved|open|Opened|Running/ });
+const notice = (page) => page.locator(".banners").getByRole("status").filter({ hasText: /link|Link|Saved|open|Opened|Running/ });
 
 const tab = (page, name) => page.getByRole("tab", { name: new RegExp(`^${name}`) });
 
@@ -149,7 +149,7 @@ describe("a link", () => {
         const moment = await other.event();
         await other.button("Watch how it happened").click();
         await until("time went back and runs", async () => (await other.event()) < moment && (await other.playing()));
-        await other.speed.selectOption("10");
+        await other.setsSpeed("10");
         await until("it stops at the moment of the link", async () => !(await other.playing()));
         assert.equal(await other.event(), moment);
       });

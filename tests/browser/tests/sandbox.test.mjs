@@ -12,15 +12,6 @@ import { describe, MATRIX, test } from "../support/test.mjs";
 
 const PHONE = { viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true };
 
-// The cells of a key's row, one per node.
-async function stores(learner, key) {
-  const row = learner.page
-    .getByRole("region", { name: "Keys on every node" })
-    .getByRole("row")
-    .filter({ has: learner.page.getByRole("rowheader", { name: key, exact: true }) });
-  return (await row.count()) === 0 ? [] : row.getByRole("cell").allInnerTexts();
-}
-
 async function electsAndSurvives(learner, hand) {
   const { page } = learner;
   const narrow = (await page.getByRole("tab", { name: "Tools" }).count()) === 1;
@@ -42,10 +33,9 @@ async function electsAndSurvives(learner, hand) {
   await hand.press(learner.button("Write"));
   assert.equal((await learner.answered("etcdctl put city Oslo")).out, "OK");
   assert.equal((await learner.ask("etcdctl put name john")).out, "OK");
+  await hand.pick(learner, learner.view, "Copies");
+  await until("all have Oslo", async () => (await page.locator(".sheet text", { hasText: /^Oslo$/ }).count()) === 3);
   await keys();
-  await until("all have Oslo", async () =>
-    (await stores(learner, "city")).join() === "Oslo,Oslo,Oslo" && (await stores(learner, "name")).length === 3,
-  );
 
   const other = (old.id % 3) + 1;
   await hand.pick(learner, page.getByRole("combobox", { name: "Through" }), `n${other}`);
@@ -53,6 +43,7 @@ async function electsAndSurvives(learner, hand) {
   await hand.press(learner.button("Read"));
   assert.equal((await learner.answered(`etcdctl --endpoints=n${other} get city`)).out, "city\nOslo");
 
+  await hand.pick(learner, learner.view, "Cluster");
   await hand.choose(learner, learner.node(old.id), "Isolate: cut all its links");
   await learner.gave(`isolate n${old.id}`);
   const fresh = await learner.leader((node) => node.id !== old.id);

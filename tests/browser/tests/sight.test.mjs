@@ -9,7 +9,7 @@ import { Reader } from "../support/reader.mjs";
 import { test } from "../support/test.mjs";
 
 const SHORT_WINDOWS = {
-  "a laptop at 125 % zoom": { viewport: { width: 1093, height: 520 } },
+  "a laptop at 150 % zoom": { viewport: { width: 911, height: 433 } },
   "a small phone": { viewport: { width: 360, height: 540 }, isMobile: true, hasTouch: true },
 };
 

@@ -194,7 +194,7 @@ describe("dividing the cluster", () => {
       await learner.gave("partition n1 n2 | n5 | n3 n4");
       assert.match(await labelOf(learner.link(2, 3)), /n2 to n3: cut\. n3 to n2: cut/);
       assert.doesNotMatch(await labelOf(learner.link(3, 4)), /cut/);
-      await page.getByText("partition", { exact: true }).first().waitFor();
+      await page.locator(".sheet text", { hasText: "1 of 5: no quorum" }).waitFor();
     }));
 
   test("three groups can be made by touch on a phone", ({ lab }) =>

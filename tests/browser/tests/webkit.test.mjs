@@ -57,6 +57,7 @@ test("the keyboard alone can crash a node", async () => {
 test("a solution plays, and its goals are kept after a reload", async () => {
   await visit("partitions.html");
   await safari.until("a speed is chosen", () => {
+    document.querySelector('#tab-tools[aria-selected="false"]')?.click();
     const speed = document.querySelector(".speed select");
     if (speed) speed.value = "100";
     return speed?.dispatchEvent(new Event("change", { bubbles: true }));

@@ -13,7 +13,7 @@ import { unfold } from "../support/reader.mjs";
 import { test } from "../support/test.mjs";
 
 // Commands, keys, files, what programs print, and a date, which the browser writes.
-const VERBATIM = "script, style, noscript, code, kbd, samp, pre, textarea, math, bdi, .entry, .client-asked, [data-today]";
+const VERBATIM = "script, style, noscript, code, kbd, samp, pre, textarea, math, bdi, .entry, .face-mono, [data-today]";
 const NAMES = [
   /ms|min|[kMG]i?B|etcd|Raft|Lab|OK/,
   // Raft's messages, and fields of etcd.
@@ -21,6 +21,9 @@ const NAMES = [
   // The lines below, and etcd's answers to them.
   /etcdctl|put|k\d|v\d|crash|leader|partition|set|latency|\d+ms|disable|one-vote-a-term|check-quorum|off|--[\w=-]+/,
   /context|deadline|exceeded/,
+  // The start of a member's ID, and data that the text for screen readers quotes.
+  /[\da-f]{6}/,
+  /colour|red|\/people\/john|John|Doe|age|location|New|York|salary/,
   // Commands that the page offers, and the number of the release.
   /loss|duplicate|clog|unclog|name|john|\d[\d.]+-[\da-f]{6}/,
 ];
@@ -47,7 +50,9 @@ test("a made-up language leaves no English on the page", async ({ lab, author })
 
   await visit(`sandbox.html#run=${encodeURIComponent(LINES.join("\n"))}`, laptop, async (page) => {
     await alive(page);
-    await page.locator(".transport select").selectOption("max");
+    await page.locator("#tab-tools").click();
+    await page.locator(".speed select").selectOption("max");
+    await page.locator("#tab-terminal").click();
     await appears(page.locator(".entry", { hasText: LINES.at(-1) }));
     await page.locator(".play").click();
     for (const tab of await page.getByRole("tab").all()) {
@@ -55,6 +60,10 @@ test("a made-up language leaves no English on the page", async ({ lab, author })
       const id = await tab.getAttribute("id");
       if (id === "tab-charts") await appears(page.locator('.charts[data-state="made"]'));
       await look(page, id);
+    }
+    for (const view of ["copies", "history", "seats", "disks", "availability", "clients", "cluster"]) {
+      await page.locator(".view-choice select").selectOption(view);
+      await look(page, `view-${view}`);
     }
     for (const button of [".node-button", ".link-button"]) {
       await page.locator(button).first().press("Enter");
