@@ -13,6 +13,8 @@ const MARK_DISTANCE_MIN: f64 = 0.6;
 const BAND_WIDTH_MIN: f64 = 0.08;
 /// Width of a letter in a band's label, with a little to spare.
 const LETTER_PX: f64 = 5.9;
+/// Width of the start of the timeline, where the word "Paused" stands.
+const PAUSED_PX: f64 = 46.0;
 /// Maximum distance between the pointer and an event, as a part of the timeline.
 const POINTER_DISTANCE_MAX: f64 = 0.008;
 
@@ -113,9 +115,15 @@ pub(crate) fn chart(index: &MarkIndex, end: u64) -> Chart {
 }
 
 impl Band {
+    /// The width at its start, in pixels, that the word "Paused" may cover.
+    pub(crate) fn covered_px(&self, timeline_px: u32) -> f64 {
+        (PAUSED_PX - self.start / 100.0 * f64::from(timeline_px)).max(0.0)
+    }
+
     /// The longest label that fits, on a timeline of `timeline_px`. `detail` says whether to name terms.
     pub(crate) fn label(&self, timeline_px: u32, detail: Detail) -> String {
-        let letters = (self.width / 100.0 * f64::from(timeline_px) / LETTER_PX) as usize;
+        let room = self.width / 100.0 * f64::from(timeline_px) - self.covered_px(timeline_px);
+        let letters = (room / LETTER_PX) as usize;
         if letters < 2 {
             return String::new();
         }

@@ -83,8 +83,8 @@ pub(super) fn Timeline(props: &TimelineProps) -> Html {
                     height="22"
                 />
                 <svg class="head" x={per_cent(at)} y="0">
-                    <path d="M0 6V38" />
-                    <circle cy="6" r="5" />
+                    <path d="M0 8V38" />
+                    <circle cy="8" r="4" />
                 </svg>
                 if let Some(share) = *pointer {
                     { tooltip(share, data, *end) }
@@ -174,7 +174,9 @@ fn Picture(props: &PictureProps) -> Html {
                 >
                     <rect width="100%" height="100%" />
                     <rect class="band-edge" width="2" height="100%" />
-                    <text x="50%" y="14">{ band.label(props.width_px, props.detail) }</text>
+                    <text x="50%" dx={words::px(band.covered_px(props.width_px) / 2.0)} y="14">
+                        { band.label(props.width_px, props.detail) }
+                    </text>
                 </svg>
             }
             if let Some(other) = other {

@@ -195,7 +195,7 @@ fn pause_sign(r: f64) -> String {
 fn tally(votes: &VotesView, r: f64) -> Html {
     let (count, needed) = (votes.granted.len(), votes.needed);
     match r >= 28.0 {
-        true => centred("tally", 0.0, -r * 1.26, r * 0.37, t!("picture-tally", count, needed)),
+        true => centred("tally", r * 0.5, -r * 1.26, r * 0.37, t!("picture-tally", count, needed)),
         false => centred("tally", r * 1.2, -r * 0.8, 10.5, format!("{count}/{needed}")),
     }
 }

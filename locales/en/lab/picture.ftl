@@ -30,8 +30,8 @@ picture-node-disk-saving = It is waiting for its disk.
 
 picture-tally =
     { $count ->
-        [one] { $count } vote, needs { $needed }
-       *[other] { $count } votes, needs { $needed }
+        [one] { $count } vote, { $needed } needed
+       *[other] { $count } votes, { $needed } needed
     }
 
 ## Explanations for a reader who points at a part of a node.

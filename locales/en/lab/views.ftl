@@ -41,6 +41,9 @@ side-no-quorum = { $count } of { $voters }: no quorum
 side-quorum-short = quorum
 side-no-quorum-short = no quorum
 
+# Stands before the entries of a node’s log.
+cluster-log = log
+
 ## The current keys, beside the nodes.
 
 content-title = Keys now:
@@ -102,7 +105,11 @@ history-folded =
 history-compacted = compacted: revisions before { $oldest } are gone
 history-compacted-short = compacted
 # One revision changed $count keys: $key and $more others.
-history-keys = { $key } and { $more } more
+history-keys =
+    { $more ->
+        [one] { $key } and { $more } other key
+       *[other] { $key } and { $more } other keys
+    }
 history-keys-short = { $count } keys
 history-deleted = deleted
 history-backup = backup { $name }, revision { $revision }
@@ -110,8 +117,8 @@ history-backup-current = It has every change
 history-backup-inherited = From an earlier cluster
 history-backup-loses =
     { $count ->
-        [one] A restore loses the last revision
-       *[other] A restore loses the last { $count } revisions
+        [one] A restore would lose the last revision
+       *[other] A restore would lose the last { $count } revisions
     }
 history-watcher = client { $client }: watch { $key }
 history-watcher-current = Has heard every change
@@ -142,7 +149,7 @@ history-caption-missed =
 
 ## Seats
 
-seats-quorum = Quorum: { $quorum } of { $voters } seats
+seats-quorum = Quorum: { $quorum } of { $voters } needed
 # The cluster can lose $spare more voters.
 seats-enough =
     { $spare ->
@@ -160,8 +167,13 @@ seats-progress = has { $applied } of { $committed } entries
 ## Disks. $size is a size with its unit, such as “66 kB”.
 
 disks-quota = quota { $quota }
+disks-quota-far = quota { $quota }, far above
 disks-size = file: { $size }
-disks-size-alarm = { $size } · NOSPACE
+disks-size-full = { $size } · full: no writes
+# The file has room again.
+disks-size-alarm = { $size } · alarm still on
+# For both, where they don’t fit.
+disks-size-nospace = { $size } · NOSPACE
 disks-live = live data { $size }
 disks-old = old revisions { $size }
 disks-free = free, but still in the file: { $size }
@@ -222,11 +234,11 @@ steps-refused = Refused: { $found }
 steps-queued = asked for the lock “{ $key }”
 steps-locked = got the lock “{ $key }”
 steps-unlocked = released the lock “{ $key }”
-steps-lost-lock = lease ended: lost the lock “{ $key }”
+steps-lost-lock = its lease ran out: lock “{ $key }” lost
 lock-name = lock “{ $name }”
-lock-owner = { $client } holds it
-lock-waiter = { $client } waits, number { $place }
-lock-mistaken = { $client } still thinks it holds it
+lock-owner = owner: client { $client }
+lock-waiter = in line ({ $place }): client { $client }
+lock-mistaken = client { $client } still thinks it is the owner
 lease-title = leases
 lease-with-key = { $client }: { $key }
 lease-without-key = { $client }: no keys

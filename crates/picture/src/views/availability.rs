@@ -14,7 +14,7 @@ use crate::words;
 /// Periods of up to this many seconds are drawn to scale. Longer ones are shortened.
 const TO_SCALE_SECONDS: f64 = 5.0;
 /// Minimum length of the axis, in seconds.
-const AXIS_SECONDS_MIN: f64 = 8.0;
+const AXIS_SECONDS_MIN: f64 = 0.01;
 /// Minimum distance between the marks of two writes.
 const WRITE_DISTANCE: f64 = 3.5;
 

@@ -62,7 +62,7 @@ fn leases(page: &mut Page<'_>, leases: &Leases) {
         let mut band = page.area.take_top(height + 3.0).take_top(height);
         let sheet = &mut page.back;
         sheet.key_rect(Paint::Tint, Tone::Muted, band, name);
-        let font = BOLD.sized(if is_narrow { 10.5 } else { 13.0 });
+        let font = BOLD.sized(if is_narrow || height < 50.0 { 10.5 } else { 13.0 });
         sheet.text(font, Tone::Plain, band.take_left(if is_narrow { 44.0 } else { 104.0 }), &title);
         let shown = holders.len().min(((band.width - 40.0) / 92.0).max(1.0) as usize);
         let more =

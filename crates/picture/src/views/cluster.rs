@@ -10,7 +10,7 @@ use super::Page;
 use super::cards::{self, client_card, recent_clients};
 use crate::geometry::{Point, Rect, Size, within};
 use crate::layout::{Detail, Layout};
-use crate::sheet::{BOLD, Font, MONO, Paint, Tone};
+use crate::sheet::{BOLD, Font, MONO, Paint, SANS, Tone};
 use crate::words;
 
 /// Cosine and sine of half the angle between neighbours, for 3 to 7 nodes.
@@ -263,7 +263,18 @@ fn logs(page: &mut Page<'_>) {
     }
     for node in stage.nodes.iter().filter(|node| node.condition != Condition::Removed) {
         let (_, area) = grounds(&page.layout, page.layout.node(node.id));
-        log_cells(page, node, font, area.middle(used, area.height), &columns);
+        let cells = area.middle(used, area.height);
+        let (small, label) = (SANS.sized(10.5), t!("cluster-log"));
+        let width = small.width(&label) + 5.0;
+        if used > 0.0 && cells.x - width >= area.x {
+            page.front.silent_text(
+                small,
+                Tone::Muted,
+                Rect { x: cells.x - width, width, ..cells },
+                &label,
+            );
+        }
+        log_cells(page, node, font, cells, &columns);
     }
 }
 

@@ -14,6 +14,8 @@ use crate::words;
 const HEADING: f64 = 18.0;
 /// Minimum width of a card that lists keys. Narrower ones only count them.
 const WIDTH_MIN: f64 = 84.0;
+/// Minimum number of lines for a key whose value is cut. With less room, the key is only counted.
+const LINES_MIN: usize = 4;
 
 /// The keys that are listed, the same for all nodes.
 struct Rows {
@@ -74,7 +76,7 @@ fn rows(copies: &Copies, font: Font, area: Rect) -> Rows {
     let needed: Vec<usize> =
         (0..copies.keys.len()).map(|it| lines_needed(copies, it, font, area.width)).collect();
     let mut free = (area.height / font.line_height()) as usize;
-    let least = |place: usize, needed: usize| if place == 0 { needed } else { needed.min(2) };
+    let least = |place: usize, needed: usize| if place == 0 { needed } else { needed.min(LINES_MIN) };
     let all: usize = needed.iter().enumerate().map(|(place, needed)| least(place, *needed)).sum();
     let has_more = all > free || total > needed.len() as u64;
     // The last line counts the other keys, unless the first key needs it.
@@ -83,13 +85,14 @@ fn rows(copies: &Copies, font: Font, area: Rect) -> Rows {
     for (place, needed) in needed.iter().enumerate() {
         let given = least(place, *needed).min(free);
         if given < least(place, *needed) && (place > 0 || given == 0) {
-            break;
+            continue;
         }
         free -= given;
         lines.push((place, given));
     }
     let mut is_whole = !has_more;
-    for ((_, given), needed) in lines.iter_mut().zip(&needed) {
+    for (place, given) in &mut lines {
+        let needed = needed.get(*place).unwrap_or(&1);
         let extra = (needed - *given).min(free);
         (*given, free) = (*given + extra, free - extra);
         is_whole &= given == needed;

@@ -51,31 +51,40 @@ pub(super) fn draw(page: &mut Page<'_>, disks: &Disks) {
         page.back.text(SANS.sized(11.5), Tone::Bad, area, &t!("disks-quota", quota));
     } else {
         let area = Rect { height: rest.height.max(30.0), ..margin };
-        page.back.text(SANS.sized(11.0), Tone::Muted, area, &t!("disks-quota", quota));
+        let (long, short) = (t!("disks-quota-far", quota), t!("disks-quota", quota));
+        page.back.either(SANS.sized(11.0), Tone::Muted, area, &long, &short);
     }
     for node in machines {
         page.layout.place(node.id, nodes.take_left(width).centre());
         let (tank_area, sync_area) = (tanks.take_left(width), syncs.take_left(width));
         let Some(disk) = disks.disks.iter().find(|disk| disk.machine == node.id) else { continue };
         page.back.say(&words::node(node.id));
-        tank(&mut page.back, tank_area, disk, scale);
+        tank(&mut page.back, tank_area, disk, disks.quota_bytes, scale);
         sync(&mut page.back, sync_area.inset(3.0, 0.0), disk, node);
     }
     cards::client_row(page, clients, cards::Lines::LeftOut);
     caption(page, disks);
 }
 
+/// Whether a file is at its quota, or so near it that a write may not fit.
+fn is_full(disk: &DiskView, quota_bytes: u64) -> bool {
+    disk.file_bytes() >= quota_bytes / 10 * 9
+}
+
 /// A file from the bottom up: live data, old revisions, free space. `scale` is in pixels per byte.
-fn tank(sheet: &mut Sheet, column: Rect, disk: &DiskView, scale: f64) {
+fn tank(sheet: &mut Sheet, column: Rect, disk: &DiskView, quota_bytes: u64, scale: f64) {
     let size = words::bytes(disk.file_bytes());
     let height = disk.file_bytes() as f64 * scale;
     let label = Rect { y: column.bottom() - height - LABEL, height: LABEL - 1.0, ..column };
     let font = BOLD.sized(if column.width > 150.0 { 13.0 } else { 10.5 });
     let (tone, text) = match disk.has_alarm {
+        true if is_full(disk, quota_bytes) => (Tone::Bad, t!("disks-size-full", size)),
         true => (Tone::Bad, t!("disks-size-alarm", size)),
         false => (Tone::Plain, t!("disks-size", size)),
     };
-    sheet.either(font, tone, label, &text, &size);
+    let alarm = t!("disks-size-nospace", size);
+    let short = if disk.has_alarm && font.width(&alarm) <= label.width { &alarm } else { &size };
+    sheet.either(font, tone, label, &text, short);
     let mut rest =
         column.middle((column.width - 8.0).min(168.0), column.height).take_bottom(height);
     sheet.rect(Paint::Card, if disk.has_alarm { Tone::Bad } else { Tone::Muted }, rest);
@@ -122,18 +131,19 @@ fn sync(sheet: &mut Sheet, area: Rect, disk: &DiskView, node: &NodeView) {
         let done = 1.0 - sync.left_micros as f64 / disk.sync_micros as f64;
         sheet.bar(Tone::Bad, rest.take_top(7.0).inset(4.0, 0.0), done);
     }
-    let mut waiting =
-        vec![if node.role == Role::Leader { t!("disks-heartbeats") } else { t!("disks-replies") }];
-    match (&sync.entry, sync.entries) {
-        (Some(entry), 1) => waiting.insert(0, entry.clone()),
-        (_, 0) => {}
-        (_, count) => waiting.insert(0, t!("disks-entries", count = Arg::Count(count))),
-    }
     let small = SANS.sized(if is_large { 12.0 } else { 10.0 });
+    let messages =
+        if node.role == Role::Leader { t!("disks-heartbeats") } else { t!("disks-replies") };
+    let mut waiting = vec![(small, messages)];
+    match (&sync.entry, sync.entries) {
+        (Some(entry), 1) => waiting.insert(0, (MONO.sized(small.size), entry.clone())),
+        (_, 0) => {}
+        (_, count) => waiting.insert(0, (small, t!("disks-entries", count = Arg::Count(count)))),
+    }
     let line = (rest.height / (waiting.len() + 1) as f64).max(small.line_height());
     sheet.text(small, Tone::Muted, rest.take_top(line), &t!("disks-waiting"));
-    for item in waiting {
-        sheet.text(MONO.sized(small.size), Tone::Plain, rest.take_top(line), &item);
+    for (font, item) in waiting {
+        sheet.text(font, Tone::Plain, rest.take_top(line), &item);
     }
 }
 
@@ -141,7 +151,7 @@ fn caption(page: &mut Page<'_>, disks: &Disks) {
     let machines = |is_wanted: &dyn Fn(&DiskView) -> bool| -> Vec<u8> {
         disks.disks.iter().filter(|disk| is_wanted(disk)).map(|disk| disk.machine).collect()
     };
-    let full = machines(&|disk| disk.file_bytes() >= disks.quota_bytes / 10 * 9);
+    let full = machines(&|disk| is_full(disk, disks.quota_bytes));
     let level = page.stage.diagnosis.level.max(Level::Warning);
     if disks.disks.iter().any(|disk| disk.has_alarm) && page.stage.leader.is_some() {
         let (count, nodes) = (full.len(), words::list(&full));

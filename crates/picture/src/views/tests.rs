@@ -168,8 +168,7 @@ fn each_side_of_a_partition_says_whether_it_has_a_quorum() {
 fn the_tape_folds_thousands_of_revisions_and_keeps_the_backup_in_sight() {
     let lines = "etcdctl put first 1\netcdctl snapshot save a.db\nrepeat 2000 etcdctl put key$i 1";
     let text = drawn(&session(1, lines), View::History, (888.0, 346.0)).description;
-    for part in
-        ["revision 2; first", "revisions 3 to 199", "loses the last 2,000 revisions", "+1,9"]
+    for part in ["revision 2; first", "revisions 3 to 199", "lose the last 2,000 revisions", "+1,9"]
     {
         assert!(text.contains(part), "{part}: {text}");
     }
