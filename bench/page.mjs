@@ -26,6 +26,8 @@ const DRAWING = new Set(["UpdateLayoutTree", "Layout", "PrePaint", "Paint", "Lay
 // Seven distant nodes and a heartbeat that keeps about a hundred messages in flight, at the speed of real time:
 // several events per frame.
 const BUSY = ["nodes 7", "set election-timeout 5s", "set latency 800ms", "until leader", "advance 3s"];
+// Keeps every view changing.
+const WRITER = "client w repeat 2000 every 500ms etcdctl put beat $i &";
 
 async function trace(cdp, seconds) {
   const events = [];
@@ -83,6 +85,17 @@ async function frame(lab) {
       record(`${name}/drawing-p95`, at(drawing, 95) / 1000);
       record(`${name}/per-second`, script.length / FRAME_SECONDS);
     }
+    await cdp.send("Emulation.setCPUThrottlingRate", { rate: 1 });
+    await learner.type(WRITER);
+    let slowest = 0;
+    for (const view of await learner.view.getByRole("option").allInnerTexts()) {
+      await learner.view.selectOption({ label: view });
+      await sleep(500);
+      const p95 = at(perFrame(await trace(cdp, FRAME_SECONDS), SCRIPT).sort(byNumber), 95);
+      console.log(`the view ${view}: ${p95.toFixed(2)} ms`);
+      slowest = Math.max(slowest, p95);
+    }
+    record("frame/views-p95", slowest / 1000);
   });
 }
 

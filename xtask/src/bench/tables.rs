@@ -190,6 +190,7 @@ fn page() -> Vec<Row> {
         row("frame/messages", "messages in flight, 7 nodes", Count),
         time("frame/median", "scripting per frame, median"),
         time("frame/p95", "scripting per frame, 95th percentile").budget(FRAME),
+        time("frame/views-p95", "the same in the slowest view, with a writer").budget(FRAME),
         time("frame/drawing-p95", "style, layout and paint, 95th percentile"),
         row("frame/per-second", "frames", PerSecond),
         time("frame-throttled/p95", "slow CPU: scripting per frame, 95th percentile"),
