@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Subsets the published fonts, and writes static/fonts/*.woff2 and static/css/fonts.css.
+"""Subsets the published fonts, and writes static/fonts/, crates/site/fonts/ and static/css/fonts.css.
 
 Run it after you change SIGNS or LATIN below; see static/fonts/README.md for the commands. Its output is
 checked in, so that neither a build nor a test needs Python.
@@ -9,6 +9,7 @@ Only the OpenType features that the page uses are kept. Code has no ligatures, s
 typed.
 """
 
+import copy
 import io
 import pathlib
 import sys
@@ -20,9 +21,12 @@ from fontTools.varLib import instancer
 HERE = pathlib.Path(__file__).resolve().parent
 PACKAGES = HERE / "node_modules"
 STATIC = HERE.parent.parent / "static"
+FOR_PREVIEWS = HERE.parent.parent / "crates/site/fonts"
 
 # Printable ASCII, and the Latin-1 letters and signs that names and prose use.
 LATIN = [*range(0x20, 0x7F), 0xA0, *[ord(c) for c in "§©«°±²³´µ¶·»¹¼½¾¿¡"], *range(0xC0, 0x100)]
+# The part of it that English text rarely has. It is a file of its own, loaded when a page uses it.
+ACCENTS = [c for c in LATIN if c > 0xA0 and chr(c) not in "§·×"]
 # Punctuation and signs of the prose, of the interface, and of the stage's marks.
 SIGNS = [ord(c) for c in "–—‘’‚“”„†•…′″‹›€−×←↑→↓↔≈≠≤≥∞√✓✗✕▶●○◆◇■□"]
 BOXES = [ord(c) for c in "─│┌┐└┘├┤┬┴┼█░"]
@@ -42,6 +46,12 @@ class Face:
         self.file, self.family, self.style = file, family, style
         self.source, self.pins, self.keep, self.features = source, pins, keep, features
         self.reserved = reserved
+
+    def part(self, suffix, keep):
+        """The same face with fewer characters."""
+        part = copy.copy(self)
+        part.file, part.keep = self.file.replace(".woff2", f"{suffix}.woff2"), keep
+        return part
 
 
 SERIF = Face(
@@ -70,7 +80,10 @@ MONO_SIGNS = Face(
     "jetbrains-mono/fonts/webfonts/JetBrainsMono-Regular.woff2",
     {}, [c for c in SIGNS if c > 0x218F] + BOXES, [],
 )
-FACES = [SERIF, SERIF_ITALIC, SANS, MONO, MONO_SIGNS]
+# Previews for chats are drawn with whole faces: their renderer can't join the parts of one.
+WHOLE = [SERIF, SANS, MONO]
+SERIF, SANS, MONO = (face.part("", [c for c in face.keep if c not in ACCENTS]) for face in WHOLE)
+FACES = [SERIF, SERIF_ITALIC, SANS, MONO, MONO_SIGNS, *(face.part("-accents", ACCENTS) for face in WHOLE)]
 
 # Fallbacks until a face has loaded: (face, system font names, a free font with the same widths to measure).
 # Machines differ, so there are several. Browsers skip a family whose local fonts are missing.
@@ -221,6 +234,9 @@ def main():
         total += len(data)
         print(f"{face.file:28} {len(data):6} bytes")
     print(f"{'together':28} {total:6} bytes")
+    FOR_PREVIEWS.mkdir(exist_ok=True)
+    for face in WHOLE:
+        (FOR_PREVIEWS / face.file).write_bytes(cut(face)[0])
     missing = set(SIGNS) - set().union(*(font.getBestCmap() for font in fonts.values()))
     if missing:
         sys.exit(f"no face has: {''.join(chr(c) for c in sorted(missing))}")

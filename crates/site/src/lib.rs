@@ -139,7 +139,7 @@ impl Site<'_> {
         ensure!(template.contains("{{ main }}"), "the built page is from another release");
         let pages = Pages { template: &template, words: &words, content, publisher };
         let painter = match audience {
-            Audience::Readers => Some(Painter::new(shell)?),
+            Audience::Readers => Some(Painter::new()?),
             Audience::Author | Audience::Platform => None,
         };
         for page in pages.all()? {

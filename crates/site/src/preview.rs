@@ -8,7 +8,6 @@ use picture::View;
 
 use super::escape;
 use super::raster::Raster;
-use super::shell::Shell;
 
 /// The colours of the page.
 const TOKENS: &str = include_str!("../../../static/css/tokens.css");
@@ -23,12 +22,12 @@ pub(crate) struct Painter {
 }
 
 impl Painter {
-    /// Reads the page's fonts.
+    /// Prepares fonts and colours.
     ///
     /// # Errors
-    /// A font is missing, or cannot be read.
-    pub(crate) fn new(shell: &Shell) -> Result<Painter> {
-        Ok(Painter { raster: Raster::new(shell)?, style: style(&colours(TOKENS)) })
+    /// A font is damaged.
+    pub(crate) fn new() -> Result<Painter> {
+        Ok(Painter { raster: Raster::new()?, style: style(&colours(TOKENS)) })
     }
 
     /// Draws one picture as PNG. `stage` has the SVG elements of the cluster.
@@ -203,14 +202,9 @@ const HUE: &str = "
 
 #[cfg(all(test, feature = "publish"))]
 mod tests {
-    use std::fs;
-    use std::path::Path;
-
     use resvg::tiny_skia::Pixmap;
 
     use super::*;
-    use crate::TEMPLATE;
-    use crate::raster::FONTS;
 
     #[test]
     fn breaks_a_title_between_words() {
@@ -222,16 +216,7 @@ mod tests {
 
     #[test]
     fn draws_a_picture_with_the_colours_of_the_dark_theme() {
-        let fonts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../static/fonts");
-        let page = std::env::temp_dir().join(format!("raft-lab-preview-{}", std::process::id()));
-        fs::create_dir_all(page.join("fonts")).unwrap();
-        fs::write(page.join(TEMPLATE), "").unwrap();
-        for name in FONTS {
-            let file = format!("{name}.woff2");
-            fs::copy(fonts.join(&file), page.join("fonts").join(file)).unwrap();
-        }
-        let painter = Painter::new(&Shell::open(&page).unwrap()).unwrap();
-        fs::remove_dir_all(page).unwrap();
+        let painter = Painter::new().unwrap();
         assert!(!painter.style.contains("var("), "{}", painter.style);
         let stage = picture::share_picture(picture::PictureOf::Sandbox, "").unwrap();
         let png = painter.draw("Raft Lab", "Elections", "A text", &stage).unwrap();

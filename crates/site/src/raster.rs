@@ -5,25 +5,26 @@ use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree};
 
-use super::shell::Shell;
-
-/// The fonts that the pictures use, in the page's `fonts/`.
-pub(crate) const FONTS: [&str; 3] = ["inter", "source-serif-4", "jetbrains-mono"];
+/// The page's three faces, each in one file. `xtask/fonts/make.py` writes them.
+const FONTS: [&[u8]; 3] = [
+    include_bytes!("../fonts/inter.woff2"),
+    include_bytes!("../fonts/source-serif-4.woff2"),
+    include_bytes!("../fonts/jetbrains-mono.woff2"),
+];
 
 /// Draws pictures of 1200 by 630 pixels.
 pub(crate) struct Raster(FontdbResolver);
 
 impl Raster {
-    /// Reads the page's fonts.
+    /// Unpacks the fonts.
     ///
     /// # Errors
-    /// A font is missing, or cannot be read.
-    pub(crate) fn new(shell: &Shell) -> Result<Raster> {
+    /// A font is damaged.
+    pub(crate) fn new() -> Result<Raster> {
         let mut fonts = Database::new();
-        for name in FONTS {
-            let packed = shell.read(&format!("fonts/{name}.woff2"))?;
-            let font = wuff::decompress_woff2(&packed)
-                .map_err(|error| anyhow!("cannot unpack the font {name}: {error:?}"))?;
+        for packed in FONTS {
+            let font = wuff::decompress_woff2(packed)
+                .map_err(|error| anyhow!("cannot unpack a font: {error:?}"))?;
             fonts.load_font_data(font);
         }
         Ok(Raster(FontdbResolver::new(move || fonts)))

@@ -129,3 +129,16 @@ test("the script can be copied", ({ lab }) =>
     await page.getByRole("button", { name: "Copied" }).waitFor();
     assert.ok((await page.evaluate(() => navigator.clipboard.readText())).includes(HOSTILE));
   }));
+
+test("the font of accented letters is loaded only when the page has one", ({ lab }) => {
+  const fonts = [];
+  const before = (page) => page.on("request", (request) => request.url().endsWith("-accents.woff2") && fonts.push(request.url()));
+  return lab.visit("elections.html", { before }, async (page) => {
+    await alive(page);
+    await page.evaluate(() => document.fonts.ready.then(() => {}));
+    assert.deepEqual(fonts, []);
+    const font = page.waitForResponse(/jetbrains-mono-accents/);
+    await page.getByRole("textbox", { name: "Command" }).fill("etcdctl put city Zürich");
+    assert.ok((await font).ok());
+  });
+});

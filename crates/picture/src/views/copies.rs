@@ -76,7 +76,8 @@ fn rows(copies: &Copies, font: Font, area: Rect) -> Rows {
     let needed: Vec<usize> =
         (0..copies.keys.len()).map(|it| lines_needed(copies, it, font, area.width)).collect();
     let mut free = (area.height / font.line_height()) as usize;
-    let least = |place: usize, needed: usize| if place == 0 { needed } else { needed.min(LINES_MIN) };
+    let least =
+        |place: usize, needed: usize| if place == 0 { needed } else { needed.min(LINES_MIN) };
     let all: usize = needed.iter().enumerate().map(|(place, needed)| least(place, *needed)).sum();
     let has_more = all > free || total > needed.len() as u64;
     // The last line counts the other keys, unless the first key needs it.
