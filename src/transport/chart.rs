@@ -220,7 +220,8 @@ mod tests {
         let long = ["", "n4 leads term 1", "no leader for 30 µs", "n4 leads term 3"];
         assert_eq!(labels(400, Detail::Terms), long);
         assert_eq!(labels(400, Detail::Nodes)[1], "n4 leads");
-        assert_eq!(labels(120, Detail::Terms), ["", "n4", "30 µs", "n4"]);
+        // The word "Paused" would cover the label of the second band.
+        assert_eq!(labels(120, Detail::Terms), ["", "", "30 µs", "n4"]);
     }
 
     #[test]
