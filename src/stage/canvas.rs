@@ -3,12 +3,13 @@
 //! This is the only drawing that bypasses Yew, for speed. Every position is a function of virtual
 //! time, so a paused or rewound run looks exactly as it did.
 
+use std::cell::Cell;
 use std::f64::consts::{PI, TAU};
 
 use lab_core::explain::facts::Content;
 use lab_core::explain::view::{FlightKind, FlightView, Role, StageView};
 use picture::flight::{Place, message_unit, place};
-use picture::geometry::{Arc, Point, share};
+use picture::geometry::{Point, share};
 use picture::layout::{Detail, Layout};
 use picture::words::px;
 use web_sys::CanvasRenderingContext2d;
@@ -109,7 +110,7 @@ impl Painter {
         self.mark_lost(layout, &view.flights, now);
         let Some(context) = paint::begin(canvas, layout.size()) else { return };
         let palette = self.palette.get_or_insert_with(Palette::read);
-        let pen = Pen { context: &context, palette, layout, unit: message_unit(layout) };
+        let pen = Pen::new(&context, palette, layout);
         for node in &view.nodes {
             if let Some((timer, at)) = node.timer.zip(layout.find(node.id)) {
                 let left = 1.0 - share(timer.start_micros, timer.end_micros, now);
@@ -123,13 +124,7 @@ impl Painter {
             }
         }
         // All tails are drawn below all messages.
-        for flight in &view.flights {
-            if let Place::Flying(_) = place(layout, flight, now) {
-                let way = layout.arc(flight.from, flight.to);
-                let share = share(flight.sent_micros, flight.arrives_micros, now);
-                pen.tail(way, share, pen.colour(flight.term));
-            }
-        }
+        pen.tails(&view.flights, now);
         for flight in &view.flights {
             if let Place::Flying(point) = place(layout, flight, now) {
                 pen.flight(flight, point);
@@ -137,6 +132,10 @@ impl Painter {
                     pen.mark(point);
                 }
             }
+        }
+        // In the other views, a cross would seem to lie on the link between two neighbours.
+        if layout.detail < Detail::Terms {
+            return;
         }
         for cross in &self.crosses {
             pen.cross(cross.at);
@@ -175,11 +174,37 @@ struct Pen<'a> {
     layout: &'a Layout,
     /// Half the width of a small message.
     unit: f64,
+    /// The context's colours. Passing a string to it is slow, so the pen passes only changes.
+    stroke: Cell<&'a str>,
+    fill: Cell<&'a str>,
+    has_font: Cell<bool>,
 }
 
-impl Pen<'_> {
+impl<'a> Pen<'a> {
+    fn new(
+        context: &'a CanvasRenderingContext2d,
+        palette: &'a Palette,
+        layout: &'a Layout,
+    ) -> Self {
+        context.set_line_cap("round");
+        let (stroke, fill, has_font) = Default::default();
+        Pen { context, palette, layout, unit: message_unit(layout), stroke, fill, has_font }
+    }
+
+    fn stroke_with(&self, colour: &'a str) {
+        if self.stroke.replace(colour) != colour {
+            self.context.set_stroke_style_str(colour);
+        }
+    }
+
+    fn fill_with(&self, colour: &'a str) {
+        if self.fill.replace(colour) != colour {
+            self.context.set_fill_style_str(colour);
+        }
+    }
+
     /// The colour of a term. A picture without terms has one colour for all.
-    fn colour(&self, term: u64) -> &str {
+    fn colour(&self, term: u64) -> &'a str {
         if self.layout.detail == Detail::Terms {
             self.palette.term(term)
         } else {
@@ -187,9 +212,8 @@ impl Pen<'_> {
         }
     }
 
-    fn timer(&self, at: Point, radius: f64, left: f64, colour: &str) {
+    fn timer(&self, at: Point, radius: f64, left: f64, colour: &'a str) {
         self.context.set_line_width(self.layout.ring_width());
-        self.context.set_line_cap("round");
         self.context.set_global_alpha(0.55);
         self.ring(at, radius, 1.0, &self.palette.line);
         self.context.set_global_alpha(1.0);
@@ -199,15 +223,15 @@ impl Pen<'_> {
     }
 
     /// A ring that grows and fades.
-    fn pulse(&self, at: Point, radius: f64, age: f64, colour: &str) {
+    fn pulse(&self, at: Point, radius: f64, age: f64, colour: &'a str) {
         self.context.set_global_alpha(1.0 - age);
         self.ring(at, radius * (1.0 + 0.45 * age), 1.0, colour);
         self.context.set_global_alpha(1.0);
     }
 
-    fn ring(&self, at: Point, radius: f64, left: f64, colour: &str) {
+    fn ring(&self, at: Point, radius: f64, left: f64, colour: &'a str) {
         self.context.begin_path();
-        self.context.set_stroke_style_str(colour);
+        self.stroke_with(colour);
         // `arc` fails only for a negative radius, and radii are clamped.
         let _ = self.context.arc(at.x, at.y, radius, -PI / 2.0, -PI / 2.0 + TAU * left);
         self.context.stroke();
@@ -215,34 +239,43 @@ impl Pen<'_> {
 
     fn mark(&self, at: Point) {
         self.context.begin_path();
-        self.context.set_stroke_style_str(&self.palette.accent);
+        self.stroke_with(&self.palette.accent);
         self.context.set_line_width(2.0);
         let _ = self.context.arc(at.x, at.y, self.unit * 2.4, 0.0, TAU);
         self.context.stroke();
     }
 
-    /// A fading tail behind a message.
-    fn tail(&self, way: Arc, share: f64, colour: &str) {
-        let length = way.start.distance(way.end).max(1.0);
-        let step = self.unit * TAIL / length / 3.0;
-        self.context.set_stroke_style_str(colour);
+    /// Fading tails behind the messages. Pieces of one shade share a path, which is much quicker.
+    fn tails(&self, flights: &[FlightView], now: f64) {
+        let is_flying = |it: &&FlightView| matches!(place(self.layout, it, now), Place::Flying(_));
+        let tail = |flight: &FlightView| {
+            let way = self.layout.arc(flight.from, flight.to);
+            let step = self.unit * TAIL / way.start.distance(way.end).max(1.0) / 3.0;
+            let head = share(flight.sent_micros, flight.arrives_micros, now);
+            let point = |piece: f64| way.at((head - step * piece).max(0.0));
+            (self.colour(flight.term), [0.0, 1.0, 2.0, 3.0].map(point))
+        };
+        let tails: Vec<(&str, [Point; 4])> = flights.iter().filter(is_flying).map(tail).collect();
         self.context.set_line_width(self.unit * 0.4);
-        for (piece, alpha) in [0.6, 0.35, 0.15].into_iter().enumerate() {
-            let to = share - step * piece as f64;
-            let part = way.part((to - step).max(0.0), to.max(0.0));
-            self.context.set_global_alpha(alpha);
-            self.context.begin_path();
-            self.context.move_to(part.start.x, part.start.y);
-            self.context.line_to(part.end.x, part.end.y);
-            self.context.stroke();
+        for alike in tails.chunk_by(|one, next| one.0 == next.0) {
+            for (piece, alpha) in [0.6, 0.35, 0.15].into_iter().enumerate() {
+                self.context.set_global_alpha(alpha);
+                self.context.begin_path();
+                for (colour, points) in alike {
+                    let Some([from, to, ..]) = points.get(piece..) else { continue };
+                    self.stroke_with(colour);
+                    self.context.move_to(from.x, from.y);
+                    self.context.line_to(to.x, to.y);
+                }
+                self.context.stroke();
+            }
         }
         self.context.set_global_alpha(1.0);
     }
 
     fn flight(&self, flight: &FlightView, at: Point) {
         let colour = self.colour(flight.term);
-        self.context.set_fill_style_str(colour);
-        self.context.set_stroke_style_str(colour);
+        self.stroke_with(colour);
         self.context.set_line_width(2.0);
         match flight.kind {
             FlightKind::Heartbeat => self.disc(at, self.unit * 0.85, true),
@@ -295,9 +328,10 @@ impl Pen<'_> {
     /// Fills the path, or outlines it on the background colour so that links do not shine through.
     fn finish(&self, full: bool) {
         if full {
+            self.fill_with(self.stroke.get());
             self.context.fill();
         } else {
-            self.context.set_fill_style_str(&self.palette.paper);
+            self.fill_with(&self.palette.paper);
             self.context.fill();
             self.context.stroke();
         }
@@ -321,7 +355,7 @@ impl Pen<'_> {
                 half_height * 2.0,
             );
         }
-        self.context.fill();
+        self.finish(true);
         self.label(at, label);
     }
 
@@ -333,6 +367,7 @@ impl Pen<'_> {
             reach * 2.0,
             reach * 2.0,
         );
+        self.fill_with(self.stroke.get());
         self.context.fill_rect(at.x - reach, at.y - reach, reach * 2.0, reach * 2.0);
         self.label(at, label);
     }
@@ -341,18 +376,19 @@ impl Pen<'_> {
         if label.is_empty() {
             return;
         }
-        self.context.set_fill_style_str(&self.palette.on_term);
-        self.context
-            .set_font(&format!("600 {}px \"JetBrains Mono\", monospace", px(self.unit * 1.75)));
-        self.context.set_text_align("center");
-        self.context.set_text_baseline("middle");
+        self.fill_with(&self.palette.on_term);
+        if !self.has_font.replace(true) {
+            self.context
+                .set_font(&format!("600 {}px \"JetBrains Mono\", monospace", px(self.unit * 1.75)));
+            self.context.set_text_align("center");
+            self.context.set_text_baseline("middle");
+        }
         let _ = self.context.fill_text(label, at.x, at.y + self.unit * 0.1);
     }
 
     fn cross(&self, at: Point) {
-        self.context.set_stroke_style_str(&self.palette.bad);
+        self.stroke_with(&self.palette.bad);
         self.context.set_line_width(2.0);
-        self.context.set_line_cap("round");
         self.line(at, self.unit, 1.0);
         self.line(at, self.unit, -1.0);
     }

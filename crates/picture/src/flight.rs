@@ -3,7 +3,7 @@
 use lab_core::explain::view::FlightView;
 
 use crate::geometry::{Point, share};
-use crate::layout::{Detail, Layout};
+use crate::layout::Layout;
 
 /// Half the width of a small message.
 pub fn message_unit(layout: &Layout) -> f64 {
@@ -29,8 +29,6 @@ pub fn place(layout: &Layout, flight: &FlightView, now: f64) -> Place {
     let arc = layout.arc(flight.from, flight.to);
     let at = |moment: f64| arc.at(share(flight.sent_micros, flight.arrives_micros, moment));
     match flight.dies_micros {
-        // In the other views, a cross would seem to lie on the link between two neighbours.
-        Some(dies) if now >= dies as f64 && layout.detail < Detail::Terms => Place::Away,
         Some(dies) if now >= dies as f64 => Place::Died(at(dies as f64)),
         Some(_) => Place::Flying(at(now)),
         None if now >= flight.arrives_micros as f64 => Place::Away,
@@ -82,10 +80,9 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_message_stays_at_its_last_point_in_the_view_of_the_cluster() {
-        let (mut layout, lost) = (row(), flight(Some(2_000)));
-        assert_eq!(place(&layout, &lost, 2_000.0), Place::Away);
-        layout.detail = Detail::Terms;
+    fn a_lost_message_stays_at_its_last_point() {
+        let layout = row();
+        let lost = flight(Some(2_000));
         let Place::Died(early) = place(&layout, &lost, 2_000.0) else { panic!("it died") };
         assert_eq!(place(&layout, &lost, 9_000.0), Place::Died(early));
         assert_eq!(place(&layout, &lost, 500.0), Place::Away);
