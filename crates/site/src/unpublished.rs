@@ -3,14 +3,12 @@
 
 use anyhow::{Result, bail};
 
-use super::shell::Shell;
-
 const MISSING: &str = "this build can only preview a course: build it with its default features";
 
 pub(crate) enum Raster {}
 
 impl Raster {
-    pub(crate) fn new(_: &Shell) -> Result<Raster> {
+    pub(crate) fn new() -> Result<Raster> {
         bail!(MISSING)
     }
 
