@@ -13,6 +13,7 @@ mod stage_state;
 mod view;
 mod view_choice;
 mod warnings;
+mod win;
 
 use catalogue::t;
 use lab_core::clock::STORY;
@@ -81,8 +82,12 @@ pub(crate) enum Msg {
     Leaving,
     /// Another browser tab has saved this session.
     ChangedElsewhere,
+    /// Bring a panel into sight, or else the text.
+    ShowPanel(Option<Tab>),
     /// The reader pressed a button or link in the text.
     Example(Example),
+    /// The reader works on this goal now.
+    ChooseGoal(String),
     /// Show the next sentence of an embedded story.
     NextBeat,
     /// A widget or chart asks for data.
@@ -93,6 +98,8 @@ impl From<Request> for Msg {
     fn from(request: Request) -> Msg {
         match request {
             Request::Example(example) => Msg::Example(example),
+            Request::ChooseGoal(goal) => Msg::ChooseGoal(goal),
+            Request::ShowPanel(name) => Msg::ShowPanel(Tab::from_id(&name)),
             Request::ThemeChanged => Msg::ThemeChanged,
             Request::SaveAsFile => Msg::Share(Share::Save),
             Request::ChangedElsewhere => Msg::ChangedElsewhere,
@@ -137,6 +144,8 @@ enum Built {
 
 pub(crate) struct App {
     controller: Result<SessionController, NoSession>,
+    /// The cluster that the reader left last: the lesson's, or that of a goal.
+    parked: Option<SessionController>,
     built: Built,
     layout: PageLayout,
     stage: StageState,
@@ -240,6 +249,7 @@ impl Component for App {
         let mut app = App {
             views: ViewChoice::new(scene, controller.as_ref().ok()),
             controller,
+            parked: None,
             built: Built::Picture,
             layout: PageLayout::new(scene),
             stage: StageState::new(*stage_size, link.callback(Msg::Resized)),
@@ -274,7 +284,8 @@ impl Component for App {
 
     fn update(&mut self, ctx: &Context<App>, msg: Msg) -> bool {
         if msg.changes_session() {
-            self.notice.take_if(|notice| notice.kind == NoticeKind::UntilReaderActs);
+            let closes = [NoticeKind::UntilReaderActs, NoticeKind::Caption];
+            self.notice.take_if(|notice| closes.contains(&notice.kind));
             self.autosave.note_change();
         }
         if let Ok(controller) = &self.controller
@@ -330,8 +341,9 @@ impl Component for App {
         self.sight.watch_new_elements();
         if let Ok(controller) = &self.controller {
             self.stage.paint(controller);
-            if self.built == Built::All && ctx.props().scene.lesson().is_some() {
-                self.goals.report_state(controller);
+            if let Some(lesson) = ctx.props().scene.lesson().filter(|_| self.built == Built::All) {
+                self.goals.report_state(lesson, controller);
+                self.goals.report_coaching(controller);
             }
             if self.bridge.has_news(controller) {
                 host::announce_news();
@@ -352,6 +364,10 @@ impl App {
                     return true;
                 }
                 let redraw = controller.frame(elapsed_ms, real_ms);
+                if let Some(caption) = controller.take_caption() {
+                    self.notice = Some(Notice::caption(caption));
+                    return true;
+                }
                 if redraw == Redraw::Canvas {
                     self.stage.paint(controller);
                 }
@@ -384,6 +400,8 @@ impl App {
             }
             Msg::ChangedElsewhere => self.notice = Some(Notice::changed_elsewhere()),
             Msg::Example(example) => self.play_example(&ctx.props().scene, example),
+            Msg::ChooseGoal(goal) => controller.current_goal = goal,
+            Msg::ShowPanel(tab) => self.layout.show(tab),
             Msg::NextBeat => self.next_beat(&ctx.props().scene),
             Msg::Question(question, reply) => {
                 reply.send(&self.bridge.answer(controller, &question));
@@ -394,6 +412,9 @@ impl App {
     }
 
     fn perform(&mut self, ctx: &Context<App>, action: Action) {
+        if action.needs_lesson_cluster() {
+            self.leave_own_cluster(&ctx.props().scene);
+        }
         let Ok(controller) = &mut self.controller else { return };
         if action.jumps_in_time() {
             self.stage.painter.forget();
@@ -421,7 +442,7 @@ impl App {
             Action::Reset => controller.reset(),
             Action::PlaySolution => {
                 if let Some(lesson) = ctx.props().scene.lesson() {
-                    controller.play_solution(&lesson.solution);
+                    controller.play_solution(&lesson.guided_solution(&lesson.solution));
                 }
             }
             Action::PlayLineAgain => controller.play_line_again(),

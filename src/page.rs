@@ -2,15 +2,15 @@
 
 pub(crate) mod embed;
 pub(crate) mod frame_text;
-pub(crate) mod lesson;
+
+mod lesson;
 pub(crate) mod notice;
 pub(crate) mod share;
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use lab_core::explain::subjects::View;
-use lab_core::lesson::{Edition, GoalData, GoalKind, LessonData, LessonLink, Release, Versions};
+use lab_core::lesson::LessonData;
 use lab_core::link::{LinkError, Shared};
 use lab_core::session::{Opening, Session, Setup};
 use script::ScriptError;
@@ -55,7 +55,7 @@ impl std::ops::Deref for Lesson {
 impl Scene {
     /// Reads it from the page.
     pub(crate) fn read() -> Scene {
-        let lesson = || lesson(&Json::parse(prose::text("lesson")?.trim())?);
+        let lesson = || lesson::read(&Json::parse(prose::text("lesson")?.trim())?);
         match prose::page_kind().as_deref() {
             Some("sandbox") => Scene::Sandbox,
             Some("embed") => Scene::Embed(Rc::new(EmbedOptions::read())),
@@ -98,13 +98,11 @@ impl Scene {
 
     /// The start of the session, or that of a goal with a cluster of its own.
     fn opening_of(&self, case: Option<&str>) -> Opening {
-        let lesson = self.lesson();
-        let goal =
-            lesson.and_then(|it| it.goals.iter().find(|goal| Some(goal.id.as_str()) == case));
-        match (lesson, goal) {
-            (Some(lesson), Some(goal)) => lesson.opening_for(goal),
-            _ => self.opening(),
-        }
+        let own = self.lesson().zip(case).and_then(|(lesson, name)| {
+            let (goal, draw) = lesson.case(name)?;
+            Some(draw.opening(lesson, goal))
+        });
+        own.unwrap_or_else(|| self.opening())
     }
 
     /// Opens the saved session, or a new one, and passes it on. A set-up runs in several tasks.
@@ -159,70 +157,6 @@ fn linked_session() -> Option<Result<Shared, LinkError>> {
     let (fragment, text) = (host::link_fragment()?, host::link_text());
     let text = lab_core::link::check(&fragment).and_then(|()| text.ok_or(LinkError::Damaged));
     Some(text.and_then(Shared::parse))
-}
-
-/// The lesson, from the data that the build writes into the page.
-fn lesson(json: &Json) -> Option<Lesson> {
-    let mut goals = Vec::new();
-    for json in json.list("goals") {
-        goals.push(goal(&json));
-    }
-    let lesson = LessonData {
-        edition: if text(json, "edition") == "First" { Edition::First } else { Edition::Second },
-        id: text(json, "id"),
-        number: number(json, "number") as u32,
-        title: text(json, "title"),
-        summary: text(json, "summary"),
-        minutes: number(json, "minutes") as u32,
-        nodes: number(json, "nodes") as u8,
-        seed: number(json, "seed"),
-        etcd: Release::named(&text(json, "etcd")).unwrap_or(Release::NEWEST),
-        setup: text(json, "setup"),
-        goals,
-        // `static/book/book.js` asks the questions.
-        predictions: Vec::new(),
-        solution: json.texts("solution"),
-        panels: json.texts("panels"),
-        view: View::named(&text(json, "view")).unwrap_or_default(),
-        simple: json.flag("simple"),
-        covered: json.flag("covered"),
-        scored: json.flag("scored"),
-        commands: json.texts("commands"),
-        versions: json
-            .field("versions")
-            .map(|it| Versions { current: text(&it, "current"), first: text(&it, "first") })
-            .unwrap_or_default(),
-        earlier: Vec::new(),
-        previous: link(json, "previous"),
-        next: link(json, "next"),
-    };
-    if lesson.id.is_empty() { None } else { Some(Lesson(Rc::new(lesson))) }
-}
-
-fn goal(json: &Json) -> GoalData {
-    GoalData {
-        id: text(json, "id"),
-        text: text(json, "text"),
-        kind: if text(json, "kind") == "keep" { GoalKind::Keep } else { GoalKind::Reach },
-        predicate: text(json, "predicate"),
-        start: text(json, "start"),
-        view: View::named(&text(json, "view")),
-        hints: json.texts("hints"),
-        because: text(json, "because"),
-    }
-}
-
-fn link(json: &Json, name: &str) -> Option<LessonLink> {
-    let json = &json.field(name)?;
-    Some(LessonLink { id: text(json, "id"), title: text(json, "title") })
-}
-
-fn text(json: &Json, name: &str) -> String {
-    json.text(name).unwrap_or_default()
-}
-
-fn number(json: &Json, name: &str) -> u64 {
-    json.number(name).unwrap_or_default()
 }
 
 /// The reason why the lab has no session.

@@ -2,6 +2,7 @@
 //!
 //! It contains no components and no browser calls. [`crate::app::App`] owns the only instance.
 
+mod coaching;
 mod example;
 pub(crate) mod feed;
 mod memory;
@@ -16,7 +17,7 @@ use lab_core::clock::{Clock, Driver, EVENTS_PER_CHECK};
 use lab_core::explain::subjects::{Subject, View};
 use lab_core::explain::view::{GoalView, StageView};
 use lab_core::link::{LinkError, Shared, Source};
-use lab_core::session::{Issued, Pasting, Progress, Session};
+use lab_core::session::{Cue, Issued, Pasting, Progress, Session};
 
 use self::memory::MemoryGuard;
 use self::playback::Playback;
@@ -85,6 +86,12 @@ pub(crate) struct SessionController {
     hidden_until: Option<u64>,
     /// The goal whose own cluster this is.
     pub(crate) case: Option<String>,
+    /// The goal that the reader works on.
+    pub(crate) current_goal: String,
+    /// The latest caption that was shown or passed by.
+    cue: Option<Cue>,
+    /// Whether a caption has paused the clock, which runs again with the reader's next line.
+    rests_at_caption: bool,
     /// A long text from the terminal that is still being read.
     paste: Option<Pasting>,
     memory: MemoryGuard,
@@ -113,6 +120,7 @@ impl SessionController {
         SessionController {
             clock: Clock::new(session.now_micros(), playing),
             goals: session.goals(),
+            cue: session.cue(),
             timeline: TimelineData {
                 feed: panels.feed.clone(),
                 end: panels.end,
@@ -133,6 +141,8 @@ impl SessionController {
             playback: Playback::default(),
             hidden_until: None,
             case: None,
+            current_goal: String::new(),
+            rests_at_caption: false,
             memory: MemoryGuard::new(),
             paste: None,
             loading: None,
@@ -214,6 +224,7 @@ impl SessionController {
         if let Some(redraw) = self.continue_solution(elapsed_ms) {
             return redraw;
         }
+        self.cue = self.session.cue();
         let before = self.session.seq();
         let driver = if self.playback.is_playing() { Driver::Playback } else { Driver::Reader };
         let start = real_ms();
@@ -251,6 +262,7 @@ impl SessionController {
     pub(crate) fn play(&mut self, playing: bool) {
         self.playback.leave_example();
         self.clock.playing = playing && self.stage.violation.is_none();
+        self.rests_at_caption = false;
         self.held = !playing;
         self.refresh();
     }
@@ -312,6 +324,7 @@ impl SessionController {
 
     /// Runs lines now, as a click does. Errors are shown in the terminal.
     pub(crate) fn run(&mut self, lines: &str) {
+        self.leave_caption();
         self.playback.stop();
         let before = self.session.seq();
         if self.session.act(lines) != Ok(Issued::AtOnce) {
@@ -324,9 +337,15 @@ impl SessionController {
         self.refresh();
     }
 
-    /// Submits text typed in the terminal; it waits for the running command. Errors are shown
-    /// there.
+    /// Submits text typed in the terminal; it waits for the running command, and for lines that
+    /// are being played. Errors are shown there.
     pub(crate) fn submit(&mut self, text: String) {
+        self.leave_caption();
+        if self.playback.is_playing() && text.len() <= LONG_PASTE && !self.session.reads() {
+            self.playback.typed.push(text);
+            self.held = false;
+            return self.refresh();
+        }
         self.playback.stop();
         // What was given before comes first.
         while self.read_paste(usize::MAX) {}

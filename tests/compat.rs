@@ -82,12 +82,13 @@ fn homework_gets_the_same_marks_and_replaces_its_old_table() {
 #[test]
 fn work_of_format_1_counts_for_todays_lessons() {
     let course = lessons::load_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons")).unwrap();
-    for lesson in course.iter().map(|it| &it.data).filter(|it| it.has_whole_solution()) {
+    // The others have goals that need the shell or the machines, which format 1 didn't have.
+    for lesson in course.iter().map(|it| &it.data).filter(|it| it.number <= 9) {
         let opening = Opening { edition: Edition::First, commands: Vec::new(), ..lesson.opening() };
         let mut old = Session::new(opening).unwrap();
-        old.apply(&lesson.solution.join("\n")).unwrap();
+        old.apply(&lesson.guided_solution(&lesson.solution).join("\n")).unwrap();
         while old.advance_while_busy(10_000) == Progress::Pending {}
-        assert_eq!(old.proofs().count(), lesson.goals.len(), "{}", lesson.id);
+        assert_eq!(old.proofs().count(), lesson.opening().goals.len(), "{}", lesson.id);
         let today = Session::new(lesson.opening()).unwrap();
         for (goal, proof) in old.proofs() {
             let proven = today.prove(goal, &proof.saved()).map(|it| (it.trace_hash, it.lines));

@@ -63,6 +63,14 @@ pub(crate) enum Action {
 }
 
 impl Action {
+    /// Whether it starts the lesson again, which the cluster of a goal is no place for.
+    pub(crate) fn needs_lesson_cluster(&self) -> bool {
+        match self {
+            Action::Run(lines) => lines.starts_with("reset\n"),
+            action => *action == Action::PlaySolution,
+        }
+    }
+
     /// Whether it jumps in time, to another moment or timeline.
     pub(crate) fn jumps_in_time(&self) -> bool {
         matches!(

@@ -83,10 +83,11 @@ impl PageLayout {
         Some(self.open.filter(|tab| self.tabs().contains(tab)).unwrap_or(fallback))
     }
 
-    /// Brings the terminal into sight.
-    pub(super) fn show_terminal(&mut self) {
-        if self.room != Room::Tall {
-            self.open = Some(Tab::Terminal);
+    /// Brings a panel into sight. Without one, it closes the panel that covers the text.
+    pub(super) fn show(&mut self, tab: Option<Tab>) {
+        match (tab, self.room) {
+            (Some(Tab::Terminal), Room::Tall) | (None, Room::Low | Room::Tall) => {}
+            _ => self.open = tab,
         }
     }
 }

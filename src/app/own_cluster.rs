@@ -7,6 +7,7 @@ use yew::prelude::*;
 use super::App;
 use crate::page::notice::Notice;
 use crate::page::{Lesson, Scene};
+use crate::panels::Tab;
 use crate::session_controller::SessionController;
 
 /// What to do if the goal's cluster is already open.
@@ -17,26 +18,62 @@ pub(super) enum IfOpen {
 }
 
 impl App {
-    /// Opens the cluster of a goal.
-    pub(super) fn open_own_cluster(&mut self, scene: &Scene, id: &str, if_open: IfOpen) {
+    /// Opens the cluster of a goal. `name` is the goal's ID, with its seed if it is an incident.
+    pub(super) fn open_own_cluster(&mut self, scene: &Scene, name: &str, if_open: IfOpen) {
         let Ok(old) = &self.controller else { return };
         let Some(lesson) = scene.lesson() else { return };
-        let Some(goal) = lesson.goals.iter().find(|goal| goal.id == id) else { return };
+        let Some((goal, draw)) = lesson.case(name) else { return };
         if lesson.covered {
-            self.layout.show_terminal();
+            self.layout.show(Some(Tab::Terminal));
         }
-        if if_open == IfOpen::Continue && old.case.as_deref() == Some(id) {
+        let continues = |it: &SessionController| {
+            if_open == IfOpen::Continue && it.case.as_deref() == Some(name)
+        };
+        if continues(old) {
             return;
         }
-        // `lab lessons check` has run the same lines.
-        let Ok(session) = Session::new(lesson.opening_for(goal)) else { return };
-        let mut controller = SessionController::new(session, !lesson.scored);
-        controller.clock.speed = old.clock.speed;
-        controller.case = Some(id.to_owned());
-        controller.hide_setup();
-        self.views.follow_goal(scene, &controller);
-        self.controller = Ok(controller);
+        let controller = match self.parked.take_if(|it| continues(it)) {
+            Some(controller) => controller,
+            None => {
+                // `lab lessons check` has run the same lines.
+                let Ok(session) = Session::new(draw.opening(lesson, goal)) else { return };
+                let mut controller = SessionController::new(session, !lesson.scored);
+                controller.case = Some(name.to_owned());
+                controller.hide_setup();
+                controller
+            }
+        };
+        self.switch_to(scene, controller);
         self.notice = lesson.scored.then(Notice::time_paused);
+    }
+
+    /// Returns to the lesson's cluster, if the lesson has goals there.
+    pub(super) fn leave_own_cluster(&mut self, scene: &Scene) {
+        let is_away = self.controller.as_ref().is_ok_and(|it| it.case.is_some());
+        let Some(lesson) = scene.lesson().filter(|it| is_away && it.has_whole_solution()) else {
+            return;
+        };
+        let parked = self.parked.take_if(|it| it.case.is_none());
+        let controller = parked.or_else(|| {
+            let mut controller = SessionController::new(Session::new(lesson.opening()).ok()?, true);
+            controller.hide_setup();
+            Some(controller)
+        });
+        if let Some(controller) = controller {
+            self.switch_to(scene, controller);
+        }
+    }
+
+    /// Shows another cluster. The reader can return to the one before, and always to the lesson's.
+    fn switch_to(&mut self, scene: &Scene, mut controller: SessionController) {
+        let Ok(current) = &mut self.controller else { return };
+        controller.clock.speed = current.clock.speed;
+        controller.current_goal.clone_from(&current.current_goal);
+        self.views.follow_goal(scene, &controller);
+        let old = std::mem::replace(current, controller);
+        if self.parked.as_ref().is_none_or(|it| it.case.is_some()) {
+            self.parked = Some(old);
+        }
         self.stage.menu = None;
         self.stage.painter.forget();
     }

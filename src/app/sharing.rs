@@ -116,8 +116,10 @@ impl App {
         source: Source,
         shared: Result<Shared, LinkError>,
     ) -> bool {
-        if let Some(case) = shared.as_ref().ok().and_then(|shared| shared.shows("case")) {
-            self.open_own_cluster(scene, case, IfOpen::Continue);
+        match shared.as_ref().map(|shared| shared.shows("case")) {
+            Ok(Some(case)) => self.open_own_cluster(scene, case, IfOpen::Continue),
+            Ok(None) => self.leave_own_cluster(scene),
+            Err(_) => {}
         }
         let Ok(controller) = &mut self.controller else { return false };
         let opened = shared.and_then(|shared| {

@@ -9,14 +9,14 @@ use super::own_cluster::{cover, is_covered};
 use super::sight::Part;
 use super::stage_state::OpenMenu;
 use super::warnings::warnings;
-use super::{App, Built, Callbacks, Msg};
+use super::{App, Built, Callbacks, Msg, win};
 use crate::app::action::Action;
 use crate::page::frame_text::{FrameStory, FrameTask};
-use crate::page::lesson::{CurrentGoal, portal};
+
 use crate::page::{Lesson, Scene};
 use crate::page::{embed, notice, share};
 use crate::panels::splitter::{Split, Splitter};
-use crate::panels::{Panels, Room, Tab};
+use crate::panels::{Panels, Tab};
 use crate::platform::{dom, host};
 use crate::session_controller::SessionController;
 use crate::stage::Stage;
@@ -57,14 +57,12 @@ impl App {
                 <div ref={self.sight.node(Part::Dock)} class="lab-dock" data-game={is_game.then_some("")}>
                     // Here they take their room from the panels, and not from the picture.
                     if ctx.props().scene.embed_options().is_none() {
-                        { self.banners(controller, covered) }
+                        { self.banners(ctx, controller, covered) }
                     }
                     // Together with the panels: it would move when they come.
-                    if let Some(lesson) = ctx.props().scene.lesson()
-                        && self.built == Built::All
-                        && !self.layout.is_wide()
-                    {
-                        { self.current_goal(lesson, controller) }
+                    if ctx.props().scene.lesson().is_some() && self.built == Built::All {
+                        // `static/book/goal-bar.js` fills it.
+                        <div id="goal-dock"></div>
                     }
                     if self.built == Built::All {
                         <Panels
@@ -72,28 +70,19 @@ impl App {
                             room={self.layout.room}
                             tabs={self.layout.tabs()}
                             needed={lesson.and_then(|lesson| Tab::needed(&lesson.panels))}
+                            has_key_form={lesson.is_none_or(|it| it.panels.is_empty() || it.uses_form())}
                             busy={controller.is_busy()}
                             reads_input={controller.reads_input()}
                             {tools}
                             {covered}
+                            example={ctx.props().scene.lesson().is_none().then_some("etcdctl put name john")}
                             to_type={controller.line_to_type().map(str::to_owned)}
                             on_action={&self.callbacks.action}
                         />
                     }
                 </div>
-                { self.outside(ctx, controller) }
+                { self.outside(ctx) }
             </>
-        }
-    }
-
-    fn current_goal(&self, lesson: &Lesson, controller: &SessionController) -> Html {
-        html! {
-            <CurrentGoal
-                lesson={lesson.clone()}
-                goals={controller.goals.clone()}
-                case={controller.case.clone()}
-                covered={self.layout.room == Room::Narrow && self.layout.open.is_some()}
-            />
         }
     }
 
@@ -108,7 +97,7 @@ impl App {
                         <StageControls view={None::<View>} on_action={&callbacks.action} />
                     </div>
                     { self.stage(controller) }
-                    { self.banners(controller, false) }
+                    { self.banners(ctx, controller, false) }
                     <Story
                         beat={story::beat(stage, controller.undo_line())}
                         playing={controller.is_running()}
@@ -121,7 +110,7 @@ impl App {
                     />
                     { self.transport(controller, TimeControls::default(), Html::default()) }
                 </div>
-                { self.outside(ctx, controller) }
+                { self.outside(ctx) }
             </>
         }
     }
@@ -170,7 +159,7 @@ impl App {
                 { self.transport(controller, in_bar, history) }
                 // A frame may have no panels.
                 if ctx.props().scene.embed_options().is_some() {
-                    { self.banners(controller, false) }
+                    { self.banners(ctx, controller, false) }
                 }
             </div>
         }
@@ -186,13 +175,16 @@ impl App {
     }
 
     /// Notices, warnings, and the line that is played. A `covered` picture gives nothing away.
-    fn banners(&self, controller: &SessionController, covered: bool) -> Html {
+    fn banners(&self, ctx: &Context<App>, controller: &SessionController, covered: bool) -> Html {
+        let game =
+            ctx.props().scene.lesson().filter(|lesson| lesson.scored && controller.case.is_some());
+        let win = game.and_then(|game| win::banner(game, controller, &self.callbacks.action));
         let Callbacks { action, share, .. } = &self.callbacks;
         html! {
             <div class="banners">
                 { notice::region(self.notice.as_ref(), share) }
                 if !covered {
-                    { warnings(&controller.stage, action) }
+                    { win.unwrap_or_else(|| warnings(&controller.stage, action)) }
                     { controller.caption().map(|caption| transport::replay(caption, action)) }
                     { controller.timeline.other.map(|other| transport::other_timeline(other, action)) }
                 }
@@ -301,8 +293,8 @@ impl App {
         }
     }
 
-    /// Elements outside the lab: the buttons for sharing, and the lesson's current goal.
-    fn outside(&self, ctx: &Context<App>, controller: &SessionController) -> Html {
+    /// Elements outside the lab: the buttons for sharing, and for the lesson's solution.
+    fn outside(&self, ctx: &Context<App>) -> Html {
         let Callbacks { action, share: on_share, .. } = &self.callbacks;
         if self.built < Built::All {
             return Html::default();
@@ -324,12 +316,15 @@ impl App {
                 { portal(dom::by_id("share-host"), share::menu(on_share)) }
                 { portal(dom::by_id("way-out"), embed::open_in_lab(on_share)) }
                 { portal(dom::by_id("solution-host"), solution) }
-                if let Some(lesson) = lesson.filter(|_| self.layout.is_wide()) {
-                    { portal(dom::by_id("current-goal"), self.current_goal(lesson, controller)) }
-                }
+
             </>
         }
     }
+}
+
+/// Draws into an element outside the lab, if the page has it.
+fn portal(host: Option<web_sys::Element>, html: Html) -> Html {
+    host.map(|host| create_portal(html, host)).unwrap_or_default()
 }
 
 /// The controls for time that stand beside Play. The others are among the tools.

@@ -47,9 +47,10 @@ impl ViewChoice {
     }
 }
 
-/// The view of the session's first goal that isn't reached, or else of its last one.
+/// The view of the goal that the reader works on, or else of the first open one, or of the last.
 fn view_of_goal(lesson: &Lesson, controller: &SessionController) -> View {
     let goals = &controller.goals;
-    let current = goals.iter().find(|goal| !goal.reached).or(goals.last());
+    let chosen = goals.iter().find(|goal| goal.id == controller.current_goal);
+    let current = chosen.or_else(|| goals.iter().find(|goal| !goal.reached)).or(goals.last());
     lesson.view_for(current.and_then(|goal| lesson.goals.iter().find(|data| data.id == goal.id)))
 }

@@ -71,10 +71,7 @@ impl EmbedOptions {
             text: text.clone(),
             kind: GoalKind::Reach,
             predicate: predicate.clone(),
-            start: String::new(),
-            view: None,
-            hints: Vec::new(),
-            because: String::new(),
+            ..GoalData::default()
         };
         Opening {
             // An invalid size is passed on, so that the session reports it.

@@ -1,132 +1,99 @@
-//! The bar that shows a lesson's current goal.
+//! Reads a lesson from the JSON that the build writes into its page.
 
-use catalogue::t;
-use lab_core::explain::view::GoalView;
-use lab_core::lesson::{Inline, inline};
-use web_sys::Element;
-use yew::prelude::*;
+use std::rc::Rc;
 
-use crate::page::Lesson;
-use crate::platform::prose;
+use lab_core::explain::subjects::View;
+use lab_core::lesson::{
+    ActionData, Diagnosis, Edition, GoalData, GoalKind, LessonData, LessonLink, MissData, Release,
+    Versions,
+};
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct CurrentGoalProps {
-    pub(crate) lesson: Lesson,
-    pub(crate) goals: Vec<GoalView>,
-    /// The goal whose own cluster is open.
-    pub(crate) case: Option<String>,
-    /// Whether a panel covers the text.
-    pub(crate) covered: bool,
+use super::Lesson;
+use crate::platform::json::Json;
+
+/// The lesson; `None` if it has no ID.
+pub(super) fn read(json: &Json) -> Option<Lesson> {
+    let mut goals = Vec::new();
+    for json in json.list("goals") {
+        goals.push(goal(&json));
+    }
+    let lesson = LessonData {
+        edition: if text(json, "edition") == "First" { Edition::First } else { Edition::Second },
+        id: text(json, "id"),
+        number: number(json, "number") as u32,
+        title: text(json, "title"),
+        summary: text(json, "summary"),
+        minutes: number(json, "minutes") as u32,
+        nodes: number(json, "nodes") as u8,
+        seed: number(json, "seed"),
+        etcd: Release::named(&text(json, "etcd")).unwrap_or(Release::NEWEST),
+        setup: text(json, "setup"),
+        goals,
+        // `static/book/book.js` asks the questions.
+        predictions: Vec::new(),
+        solution: json.texts("solution"),
+        panels: json.texts("panels"),
+        view: View::named(&text(json, "view")).unwrap_or_default(),
+        simple: json.flag("simple"),
+        covered: json.flag("covered"),
+        scored: json.flag("scored"),
+        commands: json.texts("commands"),
+        versions: json
+            .field("versions")
+            .map(|it| Versions { current: text(&it, "current"), first: text(&it, "first") })
+            .unwrap_or_default(),
+        earlier: Vec::new(),
+        previous: link(json, "previous"),
+        next: link(json, "next"),
+    };
+    if lesson.id.is_empty() { None } else { Some(Lesson(Rc::new(lesson))) }
 }
 
-/// The next goal in one line. A click scrolls to it in the text, or shows all of it if a panel
-/// covers the text.
-#[component]
-pub(crate) fn CurrentGoal(props: &CurrentGoalProps) -> Html {
-    let CurrentGoalProps { lesson, goals, case, covered } = props;
-    let covered = *covered;
-    let unfolded = use_state(|| true);
-    let is_reached = |id: &str| goals.iter().any(|goal| goal.id == id && goal.reached);
-    let reached = lesson.goals.iter().filter(|goal| is_reached(&goal.id)).count();
-    // A goal with a cluster of its own is the only one that can be reached now.
-    let own = case.as_ref().and_then(|case| lesson.goals.iter().find(|goal| goal.id == *case));
-    let solved = own.filter(|goal| is_reached(&goal.id));
-    let next = own.or_else(|| lesson.goals.iter().find(|goal| !is_reached(&goal.id)));
-    let next = next.filter(|_| solved.is_none());
-    {
-        // The solved goal explains what happened.
-        let unfolded = unfolded.clone();
-        use_effect_with(solved.is_some(), move |is_solved| {
-            if *is_solved {
-                unfolded.set(true);
-            }
+fn goal(json: &Json) -> GoalData {
+    let mut goal = GoalData {
+        id: text(json, "id"),
+        kind: if text(json, "kind") == "keep" { GoalKind::Keep } else { GoalKind::Reach },
+        predicate: text(json, "predicate"),
+        start: text(json, "start"),
+        view: View::named(&text(json, "view")),
+        commands: json.texts("commands"),
+        diagnosis: json.field("diagnosis").map(|json| Diagnosis {
+            member: text(&json, "member"),
+            cause: text(&json, "cause"),
+            causes: json.texts("causes"),
+            draw: json.list("draw").iter().map(Json::as_texts).collect(),
+        }),
+        harm: text(json, "harm"),
+        // The texts are in the HTML.
+        ..GoalData::default()
+    };
+    for json in &json.list("actions") {
+        goal.actions.push(ActionData {
+            text: String::new(),
+            line: text(json, "line"),
+            form: json.flag("form"),
+            run: text(json, "run"),
+            done: text(json, "done"),
+            caption: text(json, "caption"),
+            miss: text(json, "miss"),
         });
     }
-    let count = match own {
-        Some(_) => None,
-        None => Some(t!("current-goal-count", reached, count = lesson.goals.len())),
-    };
-    let (selector, text) = match (next, solved) {
-        (Some(goal), _) => (format!("[data-goal=\"{}\"]", goal.id), goal.text.clone()),
-        (None, Some(goal)) => (
-            format!("[data-goal=\"{}\"]", goal.id),
-            t!("current-goal-solved", because = goal.because),
-        ),
-        (None, None) if lesson.goals.is_empty() => return Html::default(),
-        (None, None) => ("[data-goals]".to_owned(), t!("current-goal-all-reached")),
-    };
-    let is_unfolded = covered && *unfolded;
-    // The text that explains it is covered, too.
-    let last = goals.iter().filter(|goal| goal.reached).max_by_key(|goal| goal.seq);
-    let last = last.filter(|_| is_unfolded && own.is_none());
-    let because = last.and_then(|last| lesson.goals.iter().find(|goal| goal.id == last.id));
-    let onclick = move |_| {
-        if covered {
-            unfolded.set(!*unfolded);
-        } else {
-            prose::show(&selector);
-        }
-    };
-    html! {
-        <div class="goal-bar">
-            // With a key, the element is new for each goal, and its animation starts again.
-            <button
-                key={reached}
-                type="button"
-                class="current-goal"
-                data-moved={(reached > 0).then_some("")}
-                data-done={next.is_none().then_some("")}
-                aria-expanded={covered.then(|| is_unfolded.to_string())}
-                {onclick}
-            >
-                if let Some(count) = count {
-                    <span class="current-goal-count">{ count }</span>
-                }
-                <span>
-                    { for inline(&text).map(piece) }
-                    if let Some(goal) = because {
-                        <small data-label={t!("goal-last")}>{ for inline(&goal.because).map(piece) }</small>
-                    }
-                </span>
-            </button>
-            { solved.and_then(|goal| next_cluster(lesson, &goal.id)).unwrap_or_default() }
-        </div>
+    for json in &json.list("misses") {
+        let (when, lost) = (text(json, "when"), json.flag("lost"));
+        goal.misses.push(MissData { when, text: text(json, "text"), lost });
     }
+    goal
 }
 
-/// A link to the next goal that has a cluster of its own. A panel may cover the link in the text.
-fn next_cluster(lesson: &Lesson, solved: &str) -> Option<Html> {
-    let mut later = lesson.goals.iter().skip_while(|goal| goal.id != solved).skip(1);
-    let next = later.find(|goal| !goal.start.is_empty())?;
-    let href = format!("#case={}", next.id);
-    Some(html! { <a class="button" {href}>{ t!("current-goal-next-cluster") }</a> })
+fn link(json: &Json, name: &str) -> Option<LessonLink> {
+    let json = &json.field(name)?;
+    Some(LessonLink { id: text(json, "id"), title: text(json, "title") })
 }
 
-/// A part of a goal's text.
-fn piece(piece: Inline<'_>) -> Html {
-    match piece {
-        Inline::Text(text) => html! { { text } },
-        Inline::Code(code) => {
-            // A flag is never broken after its dashes.
-            let word = |word: &str| match word.starts_with('-') {
-                true => html! { <span class="flag">{ word }</span> },
-                false => html! { { word } },
-            };
-            html! {
-                <code>
-                    for (place, part) in code.split(' ').enumerate() {
-                        if place > 0 {
-                            { " " }
-                        }
-                        { word(part) }
-                    }
-                </code>
-            }
-        }
-    }
+fn text(json: &Json, name: &str) -> String {
+    json.text(name).unwrap_or_default()
 }
 
-/// Draws into an element outside the lab, if the page has it.
-pub(crate) fn portal(host: Option<Element>, html: Html) -> Html {
-    host.map(|host| create_portal(html, host)).unwrap_or_default()
+fn number(json: &Json, name: &str) -> u64 {
+    json.number(name).unwrap_or_default()
 }

@@ -18,6 +18,8 @@ pub(crate) enum NoticeKind {
     Problem,
     /// Information that closes when the reader changes the session.
     UntilReaderActs,
+    /// A caption of the paused picture. It closes like the one before.
+    Caption,
     /// Information that closes when the run of a scored goal ends.
     UntilRunEnds,
 }
@@ -81,6 +83,12 @@ impl Notice {
     /// A lesson's lab began in an earlier version of the lesson.
     pub(crate) fn outdated() -> Notice {
         Notice::info(t!("notice-outdated")).offering(t!("notice-start-again"), Share::StartAgain)
+    }
+
+    /// The clock has paused at the deciding moment of a goal.
+    pub(crate) fn caption(text: String) -> Notice {
+        Notice::new(NoticeKind::Caption, text.replace('`', ""))
+            .offering(t!("notice-caption-continue"), Share::Continue)
     }
 
     /// There is no next event to go to.
@@ -151,36 +159,38 @@ impl Notice {
 pub(crate) fn region(notice: Option<&Notice>, on_share: &Callback<Share>) -> Html {
     let share = |action: Share| on_share.reform(move |_: MouseEvent| action.clone());
     html! {
-        <div role="status">
-            if let Some(notice @ Notice { text, title, link, offers, .. }) = notice {
-                <div class="banner" data-kind="notice" data-bad={notice.is_problem().then_some("")}>
-                    <span>
-                        if !title.is_empty() {
-                            <strong class="notice-title">{ title }</strong>
+            <div role="status">
+                if let Some(notice @ Notice { kind, text, title, link, offers }) = notice {
+                    <div class="banner" data-kind={if *kind == NoticeKind::Caption { "caption" } else { "notice" }} data-bad={notice.is_problem().then_some("")}>
+                        <span>
+                            if !title.is_empty() {
+                                <strong class="notice-title">{ title }</strong>
+                            }
+                            { text }
+                        </span>
+                        if let Some(link) = link {
+                            <input
+                                class="field"
+                                readonly=true
+                                aria-label={t!("notice-link-field")}
+                                value={link.clone()}
+                                onfocus={|event: FocusEvent| dom::select_all(event.target())}
+                            />
                         }
-                        { text }
-                    </span>
-                    if let Some(link) = link {
-                        <input
-                            class="field"
-                            readonly=true
-                            aria-label={t!("notice-link-field")}
-                            value={link.clone()}
-                            onfocus={|event: FocusEvent| dom::select_all(event.target())}
-                        />
-                    }
-                    for (name, action) in offers {
-                        <button type="button" class="link" onclick={share(action.clone())}>
-                            { name }
+                        for (name, action) in offers {
+                            <button type="button" class="link" onclick={share(action.clone())}>
+                                { name }
+                            </button>
+                        }
+                        if *kind != NoticeKind::Caption {
+    <button type="button" class="link" onclick={share(Share::Dismiss)}>
+                            { t!("notice-close") }
                         </button>
-                    }
-                    <button type="button" class="link" onclick={share(Share::Dismiss)}>
-                        { t!("notice-close") }
-                    </button>
-                </div>
-            }
-        </div>
     }
+                    </div>
+                }
+            </div>
+        }
 }
 
 #[cfg(test)]

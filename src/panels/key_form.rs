@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 use crate::app::action::Action;
 use crate::panels::quote::{etcdctl, word};
-use crate::platform::dom;
+use crate::platform::{dom, field};
 use picture::words;
 
 /// The fields of the form, and the last request made with it.
@@ -124,7 +124,12 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
     };
     let set_value = {
         let form = form.clone();
-        move |event: InputEvent| form.dispatch(KeyFormChange::Value(dom::value(&event)))
+        move |event: InputEvent| {
+            if dom::is_touch_device() {
+                field::replace_curly_quotes(&event);
+            }
+            form.dispatch(KeyFormChange::Value(dom::value(&event)));
+        }
     };
     let put = request(props, Verb::Put);
     let onsubmit = move |event: SubmitEvent| {
@@ -136,21 +141,22 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
         <form class="key-form" {onsubmit}>
             <label>
                 { t!("key-form-through") }
-                <select class="field" onchange={choose_node}>{ node_options(stage, form) }</select>
+                <select class="field" name="node" onchange={choose_node}>{ node_options(stage, form) }</select>
             </label>
-            <label>{ t!("key-form-key") }{ text_field(&form.key, Callback::from(set_key)) }</label>
+            <label>{ t!("key-form-key") }{ text_field("key", &form.key, Callback::from(set_key)) }</label>
             <label>
                 { t!("key-form-value") }
-                { text_field(&form.value, Callback::from(set_value)) }
+                { text_field("value", &form.value, Callback::from(set_value)) }
             </label>
             <div class="key-actions">
-                <button type="submit" class="button" data-kind="first" disabled={has_no_key}>
+                <button type="submit" class="button" name="put" data-kind="first" disabled={has_no_key}>
                     { t!("key-form-write") }
                 </button>
                 <button
                     type="button"
                     class="button"
                     disabled={has_no_key}
+                    name="get"
                     onclick={request(props, Verb::Get).reform(|_| ())}
                 >
                     { t!("key-form-read") }
@@ -159,6 +165,7 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
                     type="button"
                     class="button"
                     disabled={has_no_key}
+                    name="del"
                     onclick={request(props, Verb::Delete).reform(|_| ())}
                 >
                     { t!("key-form-delete") }
@@ -168,10 +175,11 @@ pub(super) fn KeyForm(props: &KeyFormProps) -> Html {
     }
 }
 
-fn text_field(value: &str, oninput: Callback<InputEvent>) -> Html {
+fn text_field(name: &'static str, value: &str, oninput: Callback<InputEvent>) -> Html {
     html! {
         <input
             class="field"
+            {name}
             autocomplete="off"
             autocapitalize="off"
             spellcheck="false"
@@ -244,10 +252,11 @@ fn request(props: &KeyFormProps, verb: Verb) -> Callback<()> {
 
 /// The last request and its result.
 pub(super) fn last_result(
-    form: &KeyFormState,
+    form: &UseReducerHandle<KeyFormState>,
     terminal: &[Arc<TerminalEntry>],
     waiting: &[String],
 ) -> Html {
+    let mut value = None;
     let result = form.last_request.as_ref().and_then(|request| {
         let entry = terminal.iter().find(|entry| {
             request.after_entry.is_none_or(|last| entry.id > last)
@@ -259,6 +268,9 @@ pub(super) fn last_result(
             // The request was undone, or it belongs to an earlier cluster.
             None => return None,
         };
+        if let (Verb::Get, Outcome::Output(read)) = (request.verb, outcome) {
+            value = Some(read.to_owned()).filter(|read| *read != form.value);
+        }
         let (command, result) = (&request.command, outcome.text());
         let text = match request.node {
             Some(id) => t!("key-form-result-through", command, node = words::node(id), result),
@@ -267,7 +279,18 @@ pub(super) fn last_result(
         Some((words::level(outcome.level()), text))
     });
     let (level, text) = result.unzip();
-    html! { <p class="key-answer" role="status" data-level={level}>{ text }</p> }
+    let edit = value.map(|value| {
+        let form = form.clone();
+        move |_| form.dispatch(KeyFormChange::Value(value.clone()))
+    });
+    html! {
+        <div class="key-result">
+            <p class="key-answer" role="status" data-level={level}>{ text }</p>
+            if let Some(onclick) = edit {
+                <button type="button" class="link" {onclick}>{ t!("key-form-edit") }</button>
+            }
+        </div>
+    }
 }
 
 /// The state of a request, according to the exit status and output of `etcdctl`.
@@ -320,7 +343,7 @@ impl Outcome<'_> {
         match self {
             Outcome::Queued => t!("key-form-queued"),
             Outcome::Running => t!("key-form-running"),
-            Outcome::Output(output) => words::cut(output, 80),
+            Outcome::Output(output) => words::cut(output, 120),
             Outcome::NoSuchKey => t!("key-form-no-such-key"),
             Outcome::Deleted => t!("key-form-deleted"),
             Outcome::Failed(None) => t!("key-form-failed"),

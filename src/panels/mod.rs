@@ -54,6 +54,8 @@ pub(crate) struct PanelsProps {
     pub(crate) needed: Option<Vec<Tab>>,
     /// Whether a command of the terminal is running.
     pub(crate) busy: bool,
+    /// Whether the Keys panel has its form. Lessons that use the terminal hide it.
+    pub(crate) has_key_form: bool,
     /// Whether the running command reads what is typed.
     pub(crate) reads_input: bool,
     pub(crate) tools: ToolsState,
@@ -61,6 +63,8 @@ pub(crate) struct PanelsProps {
     pub(crate) covered: bool,
     /// The next line of the example that the reader is typing.
     pub(crate) to_type: Option<String>,
+    /// A command that the empty terminal suggests. A lesson has its own.
+    pub(crate) example: Option<&'static str>,
     pub(crate) on_action: Callback<Action>,
 }
 
@@ -72,12 +76,14 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
         room,
         tabs,
         needed,
+        has_key_form,
         busy,
         reads_input,
         tools,
         covered,
         to_type,
         on_action,
+        ..
     } = props;
     // Kept here, so that the form is still filled in when the reader comes back to the Keys panel.
     let key_form = use_reducer(KeyFormState::default);
@@ -103,6 +109,7 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
                 busy={*busy}
                 reads_input={*reads_input}
                 to_type={to_type.clone()}
+                example={props.example}
                 is_large={*large}
                 on_enlarge={&on_enlarge}
                 {on_action}
@@ -120,7 +127,7 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
                 terminal={&data.terminal}
                 waiting={&data.waiting}
                 form={&key_form}
-                simple={needed.is_some()}
+                simple={!has_key_form}
                 {on_action}
             />
         },
@@ -152,8 +159,13 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
         PanelContent::Settings(settings) => html! { <Settings {settings} {on_action} /> },
     };
     // Covered or not, the terminal has the same place in the tree: the reader may be typing in it.
-    let content = if *covered { Some(&PanelContent::Terminal) } else { data.open.as_ref() };
-    let (has_tabs, is_wide) = (!covered, *room != Room::Narrow);
+    let is_wide = *room != Room::Narrow;
+    let content = match covered {
+        // On a phone it keeps its tab, so that the reader can close it and see the text.
+        true => Some(&PanelContent::Terminal).filter(|_| is_wide || open.is_some()),
+        false => data.open.as_ref(),
+    };
+    let has_tabs = !(*covered && is_wide);
     let is_terminal = content == Some(&PanelContent::Terminal);
     let has_terminal = is_terminal || *room == Room::Tall;
     let tab_list = |here: bool| {
@@ -161,8 +173,8 @@ pub(crate) fn Panels(props: &PanelsProps) -> Html {
             if here && has_tabs {
                 <TabList
                     wide={is_wide}
-                    tabs={tabs.clone()}
-                    needed={needed.clone()}
+                    tabs={if *covered { vec![Tab::Terminal] } else { tabs.clone() }}
+                    needed={needed.clone().filter(|_| !covered)}
                     {open}
                     events={data.feed.len()}
                     clients={data.stage.clients.len()}

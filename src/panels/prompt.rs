@@ -27,7 +27,7 @@ pub(super) struct PromptProps {
     pub(super) busy: bool,
     /// Whether that command reads what is typed.
     pub(super) reads_input: bool,
-    /// The next line of the example that the reader is typing.
+    /// The line that the empty field suggests.
     pub(super) to_type: Option<String>,
     pub(super) on_action: Callback<Action>,
     /// Whether the terminal fills the lab.
@@ -97,9 +97,7 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
         (true, _) => ("> ", t!("prompt-input")),
         (_, true) => ("… ", t!("prompt-running")),
         _ if typing.text.len() <= SIGNED_MAX && typing.wants_more() => ("> ", String::new()),
-        _ => {
-            (usual.as_str(), props.to_type.as_deref().unwrap_or("etcdctl put name john").to_owned())
-        }
+        _ => (usual.as_str(), props.to_type.as_deref().unwrap_or("etcdctl …").to_owned()),
     };
     {
         // An empty field is as high as its placeholder.

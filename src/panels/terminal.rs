@@ -41,6 +41,8 @@ pub(super) struct TerminalProps {
     pub(super) reads_input: bool,
     /// The next line of the example that the reader is typing.
     pub(super) to_type: Option<String>,
+    /// A command to suggest.
+    pub(super) example: Option<&'static str>,
     /// Whether the terminal fills the lab.
     pub(super) is_large: bool,
     pub(super) on_enlarge: Callback<bool>,
@@ -130,7 +132,10 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                 }
                 if shown.is_empty() {
                     <p class="remark">
-                        { t!("terminal-empty", command = "etcdctl put name john") }
+                        { match props.example {
+                            Some(command) => t!("terminal-empty", command),
+                            None => t!("terminal-empty-lesson"),
+                        } }
                     </p>
                 }
                 // Nothing but keyed entries: then a new one is added, and the others are not read out
@@ -183,7 +188,7 @@ pub(super) fn Terminal(props: &TerminalProps) -> Html {
                 machine={props.machine}
                 busy={*busy}
                 reads_input={*reads_input}
-                to_type={to_type.clone()}
+                to_type={to_type.clone().or_else(|| props.example.map(str::to_owned))}
                 {on_action}
                 is_large={props.is_large}
                 on_enlarge={&props.on_enlarge}

@@ -52,6 +52,12 @@ extern "C" {
     /// Reports the reached goals, those that count as the reader's own, and the lines needed.
     #[wasm_bindgen(js_name = reportGoals)]
     pub(crate) fn report_goals(reached: Vec<String>, own: Vec<String>, lines: Option<usize>);
+    /// Reports the goal whose own cluster is open, if any, and pairs of a written and a drawn word.
+    #[wasm_bindgen(js_name = reportCase)]
+    pub(crate) fn report_case(name: &str, swaps: Vec<String>);
+    /// Reports the state of the chosen goal, the number of its ticks, and a near miss.
+    #[wasm_bindgen(js_name = reportCoaching)]
+    pub(crate) fn report_coaching(goal: &str, state: &str, done: usize, note: &str);
     /// Reports the run that reached a goal, and whether the page played its last line.
     #[wasm_bindgen(js_name = reportRun)]
     pub(crate) fn report_run(goal: &str, session: &str, lines: usize, was_played: bool);
@@ -175,6 +181,10 @@ fn once(done: Callback<(String, Option<String>)>) -> JsValue {
 pub(crate) enum Request {
     /// Play an example, a hint or a solution.
     Example(Example),
+    /// The reader works on this goal now.
+    ChooseGoal(String),
+    /// Bring the panel with this name into sight, or else the text.
+    ShowPanel(String),
     /// The reader has switched between the light and the dark theme.
     ThemeChanged,
     /// Save the session as a file.
@@ -201,6 +211,14 @@ pub(crate) enum Example {
     OpenCase(String),
     /// Start the cluster of this goal again.
     RestartCase(String),
+    /// Return from the cluster of a goal to the lesson's.
+    LeaveCase,
+    /// Run these lines to their end at once.
+    SetUp(String),
+    /// Return to the moment at which this goal's checklist began.
+    RestartGoal(String),
+    /// Go back to the end of the set-up.
+    ShowStart,
 }
 
 /// The function that gets the answer to a widget's question.
@@ -252,6 +270,36 @@ impl Program {
     #[wasm_bindgen(js_name = restartCase)]
     pub fn restart_case(&self, goal: String) {
         self.requests.emit(Request::Example(Example::RestartCase(goal)));
+    }
+
+    #[wasm_bindgen(js_name = leaveCase)]
+    pub fn leave_case(&self) {
+        self.requests.emit(Request::Example(Example::LeaveCase));
+    }
+
+    #[wasm_bindgen(js_name = setUp)]
+    pub fn set_up(&self, lines: String) {
+        self.requests.emit(Request::Example(Example::SetUp(lines)));
+    }
+
+    #[wasm_bindgen(js_name = restartGoal)]
+    pub fn restart_goal(&self, goal: String) {
+        self.requests.emit(Request::Example(Example::RestartGoal(goal)));
+    }
+
+    #[wasm_bindgen(js_name = showStart)]
+    pub fn show_start(&self) {
+        self.requests.emit(Request::Example(Example::ShowStart));
+    }
+
+    #[wasm_bindgen(js_name = chooseGoal)]
+    pub fn choose_goal(&self, goal: String) {
+        self.requests.emit(Request::ChooseGoal(goal));
+    }
+
+    #[wasm_bindgen(js_name = showPanel)]
+    pub fn show_panel(&self, name: String) {
+        self.requests.emit(Request::ShowPanel(name));
     }
 
     #[wasm_bindgen(js_name = themeChanged)]

@@ -50,6 +50,11 @@ impl Json {
 
     /// The texts in the list in field `name`.
     pub(crate) fn texts(&self, name: &str) -> Vec<String> {
-        self.list(name).iter().filter_map(|element| element.0.as_string()).collect()
+        self.field(name).map(|list| list.as_texts()).unwrap_or_default()
+    }
+
+    /// The texts in this list.
+    pub(crate) fn as_texts(&self) -> Vec<String> {
+        Array::from(&self.0).iter().filter_map(|element| element.as_string()).collect()
     }
 }

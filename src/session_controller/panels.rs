@@ -126,9 +126,10 @@ impl SessionController {
         let lines = terminal.since(self.panels.terminal_earlier);
         let lines = lines.filter(|it| Some(it.id) > hidden);
         replace_if_changed(&mut self.panels.terminal, lines);
-        let waiting: Vec<String> = self.session.waiting().take(WAITING_MAX).collect();
+        let waiting = self.session.waiting().chain(self.playback.typed.iter().cloned());
+        let waiting: Vec<String> = waiting.take(WAITING_MAX).collect();
         replace_if_changed(&mut self.panels.waiting, waiting.iter());
-        self.panels.waiting_count = self.session.waiting_count();
+        self.panels.waiting_count = self.session.waiting_count() + self.playback.typed.len();
         self.panels.machine = self.session.machine();
         self.refresh_open_panel();
         self.goals = self.session.goals();

@@ -22,6 +22,8 @@ pub(super) struct Playback {
     /// The example that the reader is typing.
     example: Option<Example>,
     played: Option<Played>,
+    /// What the reader has typed meanwhile. It runs after the last line.
+    pub(super) typed: Vec<String>,
     /// The event at which time stops, while the reader watches what led to an opened moment.
     stops_at: Option<u64>,
 }
@@ -50,6 +52,7 @@ impl Playback {
     /// Stops playing, because the reader does something else.
     pub(super) fn stop(&mut self) {
         self.solution = None;
+        self.typed.clear();
         self.stops_at = None;
         if let Some(played) = &mut self.played {
             played.is_last = false;

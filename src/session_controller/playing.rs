@@ -100,7 +100,12 @@ impl SessionController {
                     // Errors are shown in the terminal.
                     let _ = self.session.typed(&line);
                 }
-                Next::End => self.playback.solution = None,
+                Next::End => {
+                    self.playback.solution = None;
+                    for text in std::mem::take(&mut self.playback.typed) {
+                        self.submit(text);
+                    }
+                }
             }
             self.refresh();
         }

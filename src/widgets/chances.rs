@@ -112,12 +112,7 @@ impl Panel {
     fn show_settings(&self) {
         let wanted = self.wanted();
         self.nodes.set_text(&t!("chances-nodes-value", count = wanted.nodes));
-        let timeout = wanted.election_timeout.0 / 1_000;
-        let spread = u64::from(wanted.timeouts.unwrap_or(10) - 1) * wanted.heartbeat.0 / 1_000;
-        self.spread.set_text(&match spread {
-            0 => t!("chances-timers-equal", timeout),
-            spread => t!("chances-timers-range", from = timeout, to = timeout + spread),
-        });
+        self.spread.set_text(&timers_text(&wanted));
         self.latency.set_text(&format!("{} ms", wanted.latency.0 / 1_000));
     }
 
@@ -235,6 +230,15 @@ impl Panel {
         let lines = self.slowest_script(state.simulation.as_ref()?)?;
         boot::act(&format!("reset\n{lines}"));
         Some(())
+    }
+}
+
+/// The range from which the nodes pick their election timeouts.
+pub(crate) fn timers_text(wanted: &Wanted) -> String {
+    let timeout = wanted.election_timeout.0 / 1_000;
+    match u64::from(wanted.timeouts.unwrap_or(10) - 1) * wanted.heartbeat.0 / 1_000 {
+        0 => t!("chances-timers-equal", timeout),
+        spread => t!("chances-timers-range", from = timeout, to = timeout + spread),
     }
 }
 

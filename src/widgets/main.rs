@@ -24,9 +24,11 @@ mod chances;
 mod chart;
 mod dom;
 mod live;
+mod majorities;
 mod people;
 mod quorum;
 mod session;
+mod split_votes;
 mod unit_files;
 
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -41,6 +43,8 @@ pub fn widget(name: &str, place: HtmlElement) -> bool {
     let make: fn() -> Option<dom::El> = match name {
         "table-and-documents" => people::make,
         "monte-carlo" => chances::make,
+        "split-votes" => split_votes::make,
+        "two-majorities" => majorities::make,
         "quorum-table" => quorum::make,
         "availability" => availability::make,
         "service-generator" => unit_files::make,

@@ -1,10 +1,11 @@
-// The parts of the text that work without the lab: questions, goals, progress, the theme. What readers use rarely
+// The parts of the text that work without the lab: questions, progress, the theme. What readers use rarely
 // (search, glossary, files of progress) is loaded when they do.
 //
-// The program reports which goals are reached (`host.js`), and knows nothing of the rest.
+// Goals are in `goals.js`.
 
 import { all, element, find, targetOf } from "./dom.js";
 import "./examples.js";
+import * as goals from "./goals.js";
 import { program, reports } from "./host.js";
 import * as progress from "./progress.js";
 import { keepCourse } from "./release.js";
@@ -61,6 +62,15 @@ const choicesOf = (within) => /** @type {HTMLInputElement[]} */ (all("input", wi
 function showAnswer(field, chosen) {
   const question = questionOf(field);
   if (!question) return;
+  showAfter(question.id);
+  // The experiment answers a prediction, so the verdict waits for it.
+  const isPending = question.settled_by !== undefined && !("told" in field.dataset) && !goals.isReached(question.settled_by);
+  for (const pending of all(".pending", field)) pending.hidden = !isPending;
+  if (isPending) {
+    choicesOf(field)[chosen].checked = true;
+    offerVerdict(field);
+    return;
+  }
   for (const choice of choicesOf(field)) {
     const label = /** @type {HTMLElement} */ (choice.closest("label"));
     const at = Number(choice.value);
@@ -69,7 +79,6 @@ function showAnswer(field, chosen) {
     if (at === question.answer) label.dataset.answer = "right";
     if (at === chosen) choice.checked = true;
   }
-  showAfter(question.id);
   const because = find(".because", field);
   because.dataset.verdict = chosen === question.answer ? "right" : "wrong";
   because.hidden = false;
@@ -77,6 +86,20 @@ function showAnswer(field, chosen) {
   const again = element("button", { type: "button", className: "link again" }, t("question-try-again"));
   again.addEventListener("click", () => askAgain(field));
   because.after(again);
+}
+
+/**
+ * Offers the verdict to a reader who has no lab for the experiment.
+ * @param {HTMLElement} field
+ */
+function offerVerdict(field) {
+  field.querySelector(".tell")?.remove();
+  if (program) return;
+  const onclick = () => {
+    field.dataset.told = "";
+    showAnswers(true);
+  };
+  find(".pending", field).append(element("button", { type: "button", className: "link tell", onclick }, t("question-tell")));
 }
 
 /**
@@ -119,72 +142,6 @@ function listenForAnswers(lesson) {
   });
 }
 
-// Goals: those of this run, and those that were ever reached.
-
-// Tells screen readers which goal was reached, and why.
-const news = element("p", { className: "hidden-text", role: "status" });
-main.append(news);
-
-/** The goals that the current run has reached, once the lab has reported them. @type {string[] | undefined} */
-let reachedNow;
-
-/** @param {LessonData} lesson */
-function showGoals({ id, goals }) {
-  const known = progress.lesson(id).goals;
-  for (const { id, kind } of goals) {
-    const item = find(`[data-goal="${id}"]`);
-    const isReached = known.includes(id) || reachedNow?.includes(id) === true;
-    const isNew = item.toggleAttribute("data-reached", isReached) && find(".goal-because", item).hidden;
-    if (isNew && hasActed) news.textContent = t("goals-announcement", { because: find(".goal-because", item).textContent });
-    item.toggleAttribute("data-broken", kind === "keep" && !isReached && reachedNow !== undefined);
-    find(".goal-because", item).hidden = !isReached;
-  }
-  showScores(id);
-  for (const box of all("[data-goals]")) {
-    const items = all("[data-goal]", box);
-    const text = t("goals-reached-count", { done: items.filter((item) => "reached" in item.dataset).length, count: items.length });
-    const counted = find(".goals-count", box);
-    // Screen readers announce it when it changes.
-    if (items.length > 1 && counted.textContent !== text) counted.textContent = text;
-  }
-  find(".goals-done").hidden = all("[data-goal]:not([data-reached])").length > 0;
-}
-
-/**
- * Shows the fewest lines that each goal took, in a lesson that counts them.
- * @param {string} id
- */
-function showScores(id) {
-  const best = progress.lesson(id).lines ?? {};
-  for (const place of all(".goal-score")) {
-    const lines = best[/** @type {HTMLElement} */ (place.closest("[data-goal]")).dataset.goal ?? ""];
-    place.hidden = lines === undefined;
-    if (lines === undefined) continue;
-    const par = Number(place.dataset.par);
-    if (lines > par) place.textContent = t("score-above-par", { lines, par });
-    else place.textContent = lines < par ? t("score-below-par", { lines }) : t("score-at-par", { lines });
-  }
-}
-
-/**
- * @param {LessonData} lesson
- * @param {GoalReport} report
- */
-function saveGoals({ id, goals }, report) {
-  reachedNow = report.reached;
-  // Goals that came with a link or a file are shown, but are not this reader's progress.
-  const now = report.own;
-  const reached = goals.filter((goal) => now.includes(goal.id));
-  const known = progress.lesson(id).goals;
-  // A goal to keep true counts once everything else is reached.
-  const isComplete = goals.every((goal) => known.includes(goal.id) || now.includes(goal.id));
-  const counted = reached.filter(({ kind }) => isComplete || kind !== "keep").map((goal) => goal.id);
-  hasActed ||= counted.length > 0;
-  if (counted.length > 0) progress.reach(id, counted, isComplete);
-  if (report.lines !== undefined && now.length === 1) progress.score(id, now[0], report.lines);
-  showProgress();
-}
-
 // Progress: in the bar of the course, in the list of lessons, and below the lesson.
 
 /**
@@ -209,7 +166,8 @@ function showProgress() {
     if (place) item.style.setProperty("--done", String(showSteps(place, lesson)));
   }
   if (data) {
-    showGoals(data);
+    goals.show();
+    showAnswers(true);
     for (const place of all(".lesson-foot [data-steps]")) showSteps(place, of(data.id));
   }
   for (const part of all("[data-part]")) {
@@ -349,10 +307,11 @@ function savePlace(id) {
   addEventListener("pagehide", save);
 }
 
-function showAnswers() {
+/** Shows the saved answers, or only those that were waiting for their experiment. */
+function showAnswers(onlyPending = false) {
   if (!data) return;
   const { answers } = progress.lesson(data.id);
-  for (const field of all(QUESTION)) {
+  for (const field of all(onlyPending ? `${QUESTION}:has(.pending:not([hidden]))` : QUESTION)) {
     const chosen = answers[questionOf(field)?.id ?? ""];
     if (chosen !== undefined) showAnswer(field, chosen);
   }
@@ -364,18 +323,21 @@ function showAll() {
 }
 
 function start() {
-  showAnswers();
   if (data) {
     const lesson = data;
     listenForAnswers(lesson);
-    reports.goals.listen((report) => saveGoals(lesson, report));
+    goals.start(lesson, (isNew) => {
+      hasActed ||= isNew;
+      showProgress();
+    });
+    if (document.querySelector("[data-incidents]")) loaded(import("./incidents.js"));
     savePlace(lesson.id);
     reports.run.listen(({ goal, run }) => {
       const release = all("[data-release]")[0]?.dataset.release;
       if (!progress.saveRun(lesson, goal, { ...run, release })) noteNoRoom();
     });
   }
-  showProgress();
+  showAll();
   progress.onChangeElsewhere(showProgress);
 }
 
@@ -421,13 +383,12 @@ document.addEventListener("keydown", (event) => {
   }
 });
 
-for (const hop of all("[data-hop]")) {
-  hop.addEventListener("click", () => {
-    // In a small window the terminal may be behind its tab.
-    const places = ["terminal-line", "tab-terminal", "lab"].map((id) => document.getElementById(id));
-    places.find((place) => place && !place.closest("[hidden]"))?.focus();
-  });
-}
+main.addEventListener("click", (event) => {
+  if (!targetOf(event)?.matches("[data-hop]")) return;
+  // In a small window the terminal may be behind its tab.
+  const places = ["terminal-line", "tab-terminal", "lab"].map((id) => document.getElementById(id));
+  places.find((place) => place && !place.closest("[hidden]"))?.focus();
+});
 
 // Parts that are loaded when they are used.
 

@@ -64,16 +64,17 @@ async function onExampleButton(button) {
 }
 
 /**
- * Opens the cluster that a hint or solution is for, if its goal has one. A solution starts it over.
+ * Opens the cluster that a hint or solution is for: its goal's own, or the lesson's. A solution starts it over.
  * @param {HTMLElement} button
  */
 function openOwnCluster(button) {
-  const goal = button.closest("[data-goal]:has(.own-cluster)");
-  const id = goal?.getAttribute("data-goal");
-  if (!id || !program) return;
-  if (button.matches(".run-line")) program.openCase(id);
-  else program.restartCase(id);
-  history.replaceState(null, "", `#case=${id}`);
+  const goal = /** @type {HTMLElement | null} */ (button.closest("[data-goal]:has(.own-cluster, .diagnose)"));
+  // An incident's cluster has a seed in its name.
+  const name = goal?.dataset.case ?? goal?.dataset.goal;
+  if (name === undefined) program?.leaveCase();
+  else if (button.matches(".run-line")) program?.openCase(name);
+  else program?.restartCase(name);
+  if (goal?.querySelector(".own-cluster")) history.replaceState(null, "", `#case=${name}`);
 }
 
 document.addEventListener("click", (event) => {
@@ -112,9 +113,8 @@ function showGoal(id) {
   const goal = document.querySelector(`[data-goal="${CSS.escape(id)}"]`);
   const link = goal?.querySelector(".own-cluster a");
   if (!goal || !(link instanceof HTMLElement)) return;
-  const bar = document.querySelector(".goal-bar");
   // The lab must have its new size first. Drawing it can take several frames.
-  if (!bar || bar.querySelector("a")?.hash === `#case=${id}`) {
+  if (!goal.hasAttribute("data-case")) {
     requestAnimationFrame(() => showGoal(id));
     return;
   }

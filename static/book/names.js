@@ -26,6 +26,7 @@ const selector = (name) => `.stage [data-name${name.endsWith("/") ? "^" : ""}="$
  * @param {number} y
  */
 function nameAt(element, x, y) {
+  if (element.closest(".widget")) return null;
   const pattern = element.closest("code, pre") ? [NODE, WORD] : [NODE];
   for (const text of element.childNodes) {
     if (!(text instanceof Text)) continue;

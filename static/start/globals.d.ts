@@ -22,8 +22,10 @@ interface RaftLab {
   saveValue(name: string, value: string): void;
   savedValue(name: string): string | null;
 
-  // The text beside the lab (`book.js`).
+  // The text beside the lab (`goals.js`).
   reportGoals(reached: string[], own: string[], lines: number | undefined): void;
+  reportCase(name: string, swaps: string[]): void;
+  reportCoaching(goal: string, state: Coaching["state"], done: number, note: string): void;
   reportRun(goal: string, session: string, lines: number, played: boolean): void;
   focusGoal(): void;
   resumeAddress(): string;
@@ -72,6 +74,12 @@ interface Program {
   undoExample(): void;
   openCase(goal: string): void;
   restartCase(goal: string): void;
+  leaveCase(): void;
+  setUp(lines: string): void;
+  restartGoal(goal: string): void;
+  showStart(): void;
+  chooseGoal(goal: string): void;
+  showPanel(name: string): void;
   themeChanged(): void;
   saveAsFile(): void;
   changedElsewhere(): void;
@@ -92,6 +100,24 @@ interface GoalReport {
   own: string[];
   /** The number of lines that the reader needed, if the goal has its own cluster. */
   lines: number | undefined;
+}
+
+/** The state of the goal that the reader works on. */
+interface Coaching {
+  goal: string;
+  state: "open" | "reached" | "lost" | "undiagnosed" | "misdiagnosed";
+  /** The number of its actions that are done. */
+  done: number;
+  /** The sentence for a near miss, with code between backticks. It may be empty. */
+  note: string;
+}
+
+/** The cluster that is open. */
+interface OpenCase {
+  /** The goal's ID, then `~` and the seed for an incident. It is empty for the lesson's cluster. */
+  name: string;
+  /** The words of an incident that the seed has changed: each written one, then the drawn one. */
+  swaps: string[];
 }
 
 /** The run that reached a goal. */
@@ -131,12 +157,17 @@ interface Goal {
   id: string;
   /** `reach` it once, or `keep` it true until everything else is reached. */
   kind: "reach" | "keep";
+  /** The lines that make its own cluster, if it has one. */
+  start?: string;
 }
 
 interface Question {
   id: string;
   /** The place of the right choice. */
   answer: number;
+  options: string[];
+  /** The goal whose experiment answers it. */
+  settled_by?: string;
 }
 
 /** What scripts read of a lesson's data; the program reads the rest. */

@@ -35,6 +35,10 @@ class Signal {
 export const reports = {
   /** The state of the lesson's goals has changed. @type {Signal<GoalReport>} */
   goals: new Signal(),
+  /** Another cluster was opened. @type {Signal<OpenCase>} */
+  openCase: new Signal(),
+  /** The chosen goal has got further, or has a near miss. @type {Signal<Coaching>} */
+  coaching: new Signal(),
   /** A run has reached a goal. @type {Signal<{ goal: string, run: Run }>} */
   run: new Signal(),
   /** There is no room to save the session. @type {Signal} */
@@ -52,6 +56,9 @@ const theme = new EventTarget();
 
 /** The lab's program, or null while it isn't running. @type {Program | null} */
 export let program = null;
+
+/** The cluster that was reported last, for scripts that load later. @type {OpenCase | null} */
+export let openCase = null;
 
 /** Stops all calls to a program that has crashed. */
 export function disconnect() {
@@ -115,9 +122,11 @@ globalThis.raftLab = {
   savedValue: sessions.readValue,
 
   reportGoals: (reached, own, lines) => reports.goals.send({ reached, own, lines }),
+  reportCase: (name, swaps) => reports.openCase.send((openCase = { name, swaps })),
+  reportCoaching: (goal, state, done, note) => reports.coaching.send({ goal, state, done, note }),
   reportRun: (goal, session, lines, played) => reports.run.send({ goal, run: { session, lines, played } }),
   focusGoal() {
-    const summary = document.querySelector("[data-goal]:not([data-reached]) summary") ?? document.querySelector(".goals summary");
+    const summary = document.querySelector("[data-current] .hint summary") ?? document.querySelector(".goals summary");
     if (summary instanceof HTMLElement) summary.focus();
   },
   resumeAddress: () => resumeLink()?.getAttribute("href") ?? "",

@@ -82,10 +82,7 @@ fn homework_spans_a_restore_and_counts_inner_commands() {
         text: String::new(),
         kind: GoalKind::Reach,
         predicate: "key a = lost on n1 then key a = kept on all nodes".to_owned(),
-        start: String::new(),
-        view: None,
-        hints: Vec::new(),
-        because: String::new(),
+        ..GoalData::default()
     };
     let opening = Opening { goals: vec![goal], ..Opening::default() };
     let mut session = open(opening.clone());

@@ -225,6 +225,7 @@ impl Clock {
         // The first message of an election must not be halfway before time slows down.
         let looks_out = self.looks_out();
         let budget = if looks_out { 1 } else { EVENTS_PER_CHECK };
+        let cue = session.cue();
         loop {
             let progress = if self.playing && driver == Driver::Reader {
                 session.advance(to_micros, budget)
@@ -235,7 +236,7 @@ impl Clock {
             if slows_down && progress == Progress::Reached {
                 return Progress::Pending;
             }
-            if progress != Progress::Pending || slows_down || !has_time() {
+            if progress != Progress::Pending || slows_down || session.cue() != cue || !has_time() {
                 return progress;
             }
         }

@@ -1,8 +1,11 @@
 //! Data of a lesson, which the page reads as JSON from the lesson's HTML file.
 
+mod draw;
+
 use serde::{Deserialize, Serialize};
 pub use sim::member::{Edition, Release};
 
+pub use self::draw::Draw;
 use crate::explain::subjects::View;
 use crate::session::{Opening, Session};
 
@@ -96,21 +99,62 @@ impl LessonData {
         std::iter::once(self).chain(&self.earlier).find(|it| it.versions.current == version)
     }
 
+    /// Whether a checklist sends the reader to the form of the Keys panel.
+    pub fn uses_form(&self) -> bool {
+        self.goals.iter().flat_map(|goal| &goal.actions).any(|action| action.form)
+    }
+
     /// The view for a goal, or else the lesson's own.
     pub fn view_for(&self, goal: Option<&GoalData>) -> View {
         goal.and_then(|goal| goal.view).unwrap_or(self.view)
     }
 
-    /// Whether one solution reaches all goals, in one run.
+    /// Whether it has a solution for goals in the lesson's own cluster.
     pub fn has_whole_solution(&self) -> bool {
-        !self.solution.is_empty() && self.goals.iter().all(|goal| goal.start.is_empty())
+        !self.solution.is_empty() && self.goals.iter().any(|goal| goal.start.is_empty())
+    }
+
+    /// The lines of the solution for some of the goals; `None` unless it has a comment for each goal
+    /// to reach, in their order.
+    pub fn solution_of(
+        &self,
+        lines: &[String],
+        wanted: &dyn Fn(&GoalData) -> bool,
+    ) -> Option<Vec<String>> {
+        let mut goals = self.goals.iter().filter(|goal| goal.kind == GoalKind::Reach);
+        let (mut part, mut goal) = (Vec::new(), None);
+        for line in lines {
+            if line.starts_with('#') {
+                goal = goals.next();
+            }
+            if wanted(goal?) {
+                part.push(line.clone());
+            }
+        }
+        goals.next().is_none().then_some(part)
+    }
+
+    /// The lines of a solution that run in the lesson's own cluster.
+    pub fn guided_solution(&self, lines: &[String]) -> Vec<String> {
+        self.solution_of(lines, &|goal| goal.start.is_empty()).unwrap_or_else(|| lines.to_vec())
+    }
+
+    /// The goal with a cluster of its own that an address names, and what was drawn for it: `ID`, or
+    /// `ID~SEED` for an incident.
+    pub fn case(&self, name: &str) -> Option<(&GoalData, Draw)> {
+        let (id, seed) =
+            name.split_once('~').map_or((name, None), |(id, it)| (id, it.parse().ok()));
+        let goal = self.goals.iter().find(|goal| goal.id == id && !goal.start.is_empty())?;
+        Some((goal, Draw::new(self, goal, seed.unwrap_or(self.seed))))
     }
 
     /// The start of a session for a goal with a cluster of its own.
     pub fn opening_for(&self, goal: &GoalData) -> Opening {
         let opening = self.opening();
         let setup = format!("{}\n{}", opening.setup, goal.start);
-        Opening { setup, goals: vec![goal.clone()], ..opening }
+        let commands =
+            if goal.commands.is_empty() { opening.commands } else { goal.commands.clone() };
+        Opening { setup, goals: vec![goal.clone()], commands, ..opening }
     }
 }
 
@@ -124,7 +168,8 @@ pub struct LessonLink {
 }
 
 /// A goal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct GoalData {
     /// ID, unique within the lesson.
     pub id: String,
@@ -132,7 +177,7 @@ pub struct GoalData {
     pub text: String,
     /// Whether to reach it once or to keep it.
     pub kind: GoalKind,
-    /// Predicate that decides (see `docs/script.md`).
+    /// Predicate that decides, after the actions (see `docs/script.md`). Empty if they decide alone.
     pub predicate: String,
     /// Lines after the set-up that make a cluster of its own for this goal. Empty for a goal in the
     /// lesson's cluster.
@@ -145,13 +190,92 @@ pub struct GoalData {
     pub hints: Vec<String>,
     /// Explanation, shown after the goal was reached.
     pub because: String,
+    /// The checklist of a guided goal.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub actions: Vec<ActionData>,
+    /// The author's sentences for near misses.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub misses: Vec<MissData>,
+    /// Lines that undo its faults and settings, behind a button.
+    #[serde(skip)]
+    pub tidy: String,
+    /// Commands that its own cluster allows, in place of the lesson's.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub commands: Vec<String>,
+    /// What the reader has to find out, if it is an incident.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub diagnosis: Option<Diagnosis>,
+    /// Lines that harm a client after the broken promise that it asks for. Empty if none are known.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub harm: String,
+}
+
+/// A line of a checklist.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct ActionData {
+    /// What to do. The page has it in its HTML.
+    #[serde(skip_serializing)]
+    pub text: String,
+    /// The command that a click puts into the prompt. The reader fills in each `{NAME}`.
+    pub line: String,
+    /// Whether the form of the Keys panel can run the line, too.
+    pub form: bool,
+    /// Lines that a button runs at once.
+    pub run: String,
+    /// Predicate that ticks it. Without one, its line does, and the goal doesn't depend on it.
+    pub done: String,
+    /// If not empty, the clock pauses with this text when it is ticked.
+    pub caption: String,
+    /// Replaces the derived sentence for a near miss.
+    pub miss: String,
+}
+
+impl ActionData {
+    /// The words that name its command: `etcdctl member list`.
+    pub fn words(&self) -> Vec<&str> {
+        // A client's name, a loop or `ssh` can come before the program.
+        let start = self.line.find("etcdctl ").or_else(|| self.line.find("etcdutl ")).unwrap_or(0);
+        let words = self.line.split_at(start).1.split(' ').filter(|word| !word.starts_with('-'));
+        let is_name =
+            |word: &&str| word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-/".contains(&it));
+        words.take_while(is_name).take(3).collect()
+    }
+}
+
+/// A near miss that the author expects.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MissData {
+    /// Predicate that describes it.
+    pub when: String,
+    /// The sentence for the reader.
+    pub text: String,
+    /// Whether the goal can't be reached any more once it has happened.
+    #[serde(default)]
+    pub lost: bool,
+}
+
+/// The answer to an incident, and what varies in it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Diagnosis {
+    /// The member that has the fault.
+    pub member: String,
+    /// ID of the cause.
+    pub cause: String,
+    /// IDs of all causes of the lesson.
+    pub causes: Vec<String>,
+    /// Lists of words. The first of each is written in the goal, and any may be drawn for it.
+    pub draw: Vec<Vec<String>>,
 }
 
 /// How a goal is judged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum GoalKind {
     /// Reached as soon as its predicate holds.
+    #[default]
     Reach,
     /// Must hold from the start to the end.
     Keep,
@@ -170,6 +294,9 @@ pub struct PredictionData {
     pub answer: u32,
     /// Explanation, shown after the choice.
     pub because: String,
+    /// ID of the goal that settles it. The verdict waits until that goal is reached.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub settled_by: String,
 }
 
 /// A piece of text in a goal, a hint or a question.

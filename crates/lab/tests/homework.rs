@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lab_core::lesson::{GoalKind, LessonData};
+use lab_core::lesson::{Draw, GoalKind, LessonData};
 use lab_core::session::Session;
 use serde_json::{Value, json};
 use testkit::Random;
@@ -19,11 +19,13 @@ fn course() -> Vec<LessonData> {
 
 /// The runs of a reader who types `first`, and then the solution.
 fn solve(lesson: &LessonData, first: &str) -> Vec<Value> {
-    let parts = lesson.solution.split(|line| line.starts_with('#')).skip(1);
-    let tasks = match lesson.has_whole_solution() {
-        true => vec![(lesson.opening(), &lesson.solution[..])],
-        false => lesson.goals.iter().map(|goal| lesson.opening_for(goal)).zip(parts).collect(),
-    };
+    let own = lesson.goals.iter().filter(|goal| !goal.start.is_empty()).map(|goal| {
+        let draw = Draw::new(lesson, goal, 77);
+        let lines = lesson.solution_of(&lesson.solution, &|it| it == goal).unwrap();
+        (draw.opening(lesson, goal), vec![draw.apply(&lines.join("\n"))])
+    });
+    let guided = (lesson.opening(), lesson.guided_solution(&lesson.solution));
+    let tasks = lesson.has_whole_solution().then_some(guided).into_iter().chain(own);
     let mut runs = Vec::new();
     for (opening, lines) in tasks {
         let mut session = Session::new(opening).unwrap();
@@ -98,8 +100,8 @@ fn fails_forged_work_and_marks_copies() {
 
 #[test]
 fn flags_one_identical_line_as_possible_coincidence() {
-    let mut runs = solve(course().iter().find(|it| it.id == "what-is-wrong").unwrap(), "");
-    runs.retain(|run| run["goal"] == "old-values");
+    let mut runs = solve(course().iter().find(|it| it.id == "break-raft").unwrap(), "");
+    runs.retain(|run| run["goal"] == "step-down");
     let (_, report, _) = verify("chance", &[work("Ann", &runs), work("Eve", &runs)]);
     assert!(report.contains("Ann (1 of 1 run; one line, so it may be chance)"), "{report}");
 }

@@ -3,6 +3,8 @@
 //!
 //! It uses the same sessions as the page.
 
+mod ways;
+
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
@@ -12,10 +14,10 @@ use lab_core::lesson::{GoalData, GoalKind};
 use lab_core::session::{Given, Opening, Progress, Session};
 use script::{Command, Line, ScriptError, parse_script, predicate};
 
+pub use self::ways::check_incident;
 use super::examples::{Examples, load_examples};
-use super::lesson::{Block, Lesson, LessonError, Script};
+use super::lesson::{Block, GoalSource, Lesson, LessonError, Script};
 use super::load::load_all;
-use super::parts::solution_for;
 
 /// Maximum virtual time for an `assert` or `lab` block.
 const BLOCK_MICROS_MAX: u64 = 600_000_000;
@@ -35,13 +37,10 @@ pub fn check(lesson: &Lesson) -> Vec<LessonError> {
         Ok(start) => {
             check_start(lesson, &start, &mut errors);
             errors.extend(check_picture(lesson).err());
-            if lesson.starts.iter().any(Option::is_some) {
-                check_own_clusters(lesson, &mut errors);
-            } else {
-                for solution in &lesson.solutions {
-                    check_solution(lesson, &start, solution, &mut errors);
-                }
+            for solution in &lesson.solutions {
+                check_solution(lesson, &start, solution, &mut errors);
             }
+            ways::check_ways(lesson, &start, &mut errors);
             check_blocks(&lesson.blocks, &start, &mut errors);
         }
         Err(error) => errors.push(error),
@@ -65,6 +64,7 @@ pub fn warnings(lesson: &Lesson) -> Vec<LessonError> {
         found.push(LessonError::new(&lesson.manifest_file, 1, message));
     }
     found.extend(unread_texts(lesson));
+    found.extend(ways::weak_problems(lesson));
     found.extend(super::versions::lost_goals(lesson));
     found
 }
@@ -169,8 +169,10 @@ fn what_was_proven(lesson: &Lesson) -> String {
         1 => format!("1 {one}"),
         _ => format!("{number} {one}s"),
     };
+    let wrong = lesson.sources.iter().map(|source| source.wrong.len()).sum();
+    let wrong = if wrong == 0 { String::new() } else { format!(", {}", count(wrong, "wrong way")) };
     format!(
-        "{}, {}, {}, {}, {}",
+        "{}, {}, {}, {}, {}{wrong}",
         count(lesson.data.goals.len(), "goal"),
         count(lesson.data.predictions.len() - lesson.predicted, "question"),
         count(lesson.solutions.len(), "solution"),
@@ -191,10 +193,12 @@ fn at_line(script: &Script, line: u32, message: impl Into<String>) -> LessonErro
 }
 
 fn predicate_errors(lesson: &Lesson) -> Vec<LessonError> {
-    let goals = lesson.data.goals.iter().zip(&lesson.predicate_lines);
-    let error = |(goal, first_line): (&lab_core::lesson::GoalData, &usize)| {
-        let error = predicate::parse(&goal.predicate).err()?;
-        let line = first_line + (error.line as usize).saturating_sub(1);
+    let goals = lesson.data.goals.iter().zip(&lesson.sources);
+    let error = |(goal, source): (&GoalData, &GoalSource)| {
+        let is_needed =
+            !goal.predicate.is_empty() || goal.actions.iter().all(|it| it.done.is_empty());
+        let error = predicate::parse(&goal.predicate).err().filter(|_| is_needed)?;
+        let line = source.line + (error.line as usize).saturating_sub(1);
         let message = format!("the goal {}: {}", goal.id, error.message);
         Some(LessonError::new(&lesson.manifest_file, line, message))
     };
@@ -231,8 +235,8 @@ fn after(setup: &str, script: &Script, mut error: ScriptError) -> LessonError {
 }
 
 fn check_start(lesson: &Lesson, start: &Session, errors: &mut Vec<LessonError>) {
-    let goals = lesson.data.goals.iter().zip(&lesson.predicate_lines).zip(start.goals());
-    for ((goal, line), view) in goals {
+    let goals = lesson.data.goals.iter().zip(&lesson.sources).filter(|(it, _)| it.start.is_empty());
+    for ((goal, GoalSource { line, .. }), view) in goals.zip(start.goals()) {
         let message = match (goal.kind, view.reached) {
             (GoalKind::Reach, true) => "is reached before the learner has done anything",
             (GoalKind::Keep, false) => "is broken before the learner has done anything",
@@ -253,60 +257,34 @@ fn check_solution(
     let limit = session.now_micros() + lesson.time_limit_seconds * 1_000_000;
     match parse_script(&solution.text) {
         Err(error) => return errors.push(script_error(solution, &error)),
+        Ok(_) if session.goals().is_empty() => return,
         Ok(lines) => {
-            for line in lines {
+            let guided = lesson.data.guided_solution(&super::load::lines(&solution.text));
+            let mut guided = guided.iter().peekable();
+            // Parts start with their comments, so each is taken whole or not at all.
+            for line in lines.into_iter().filter(|line| guided.next_if_eq(&&line.text()).is_some())
+            {
                 if let Err(message) = run(&mut session, &line, limit) {
                     return errors.push(at_line(solution, line.line_number, message));
                 }
             }
         }
     }
-    for (goal, view) in lesson.data.goals.iter().zip(session.goals()) {
+    for (goal, view) in
+        lesson.data.goals.iter().filter(|it| it.start.is_empty()).zip(session.goals())
+    {
         let message = match (goal.kind, view.reached) {
             (GoalKind::Reach, false) => "is not reached by this solution",
             (GoalKind::Keep, false) => "is broken by this solution",
             (GoalKind::Reach | GoalKind::Keep, true) => continue,
         };
-        errors.push(at_line(solution, 1, format!("the goal {} {message}", goal.id)));
+        let note = session.coaching(&goal.id).and_then(|coaching| coaching.note);
+        let why = note
+            .filter(|_| !goal.actions.is_empty())
+            .map(|it| format!(": {it}"))
+            .unwrap_or_default();
+        errors.push(at_line(solution, 1, format!("the goal {} {message}{why}", goal.id)));
     }
-}
-
-/// Checks goals with clusters of their own, each with its part of the solution.
-fn check_own_clusters(lesson: &Lesson, errors: &mut Vec<LessonError>) {
-    let goals = lesson.data.goals.iter().zip(&lesson.starts).zip(&lesson.predicate_lines);
-    for ((goal, start), line) in goals {
-        let solution = solution_for(&lesson.data, &[goal], false);
-        let result = start.as_ref().map_or(Ok(()), |start| {
-            let mut session = open_own_cluster(lesson, goal, start)?;
-            let is_reached = |session: &Session| session.goals().iter().all(|goal| goal.reached);
-            let wrong = |message: String| LessonError::new(&lesson.manifest_file, *line, message);
-            if is_reached(&session) {
-                return Err(wrong(format!("the goal {} is reached in its `start`", goal.id)));
-            }
-            let limit = session.now_micros() + lesson.time_limit_seconds * 1_000_000;
-            for line in parse_script(&solution.join("\n")).unwrap_or_default() {
-                let result = run(&mut session, &line, limit);
-                // What a goal asks for may be a broken promise, which ends the run.
-                if is_reached(&session) {
-                    return Ok(());
-                }
-                result.map_err(wrong)?;
-            }
-            Err(wrong(format!("the goal {} is not reached by its part of the solution", goal.id)))
-        });
-        errors.extend(result.err());
-    }
-}
-
-/// Opens the cluster of a goal as the reader finds it.
-fn open_own_cluster(
-    lesson: &Lesson,
-    goal: &GoalData,
-    start: &Script,
-) -> Result<Session, LessonError> {
-    let opening = lesson.data.opening_for(goal);
-    let opening = Opening { interactive: false, commands: Vec::new(), ..opening };
-    Session::new(opening).map_err(|error| after(&lesson.data.setup, start, error))
 }
 
 /// Runs one line to its end. Only an `etcdctl` command may fail, because that is often the point.

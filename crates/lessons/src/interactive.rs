@@ -9,9 +9,11 @@ use super::parts::escape;
 type Title = fn() -> String;
 
 /// Names and titles of all widgets.
-const WIDGETS: [(&str, Title); 8] = [
+const WIDGETS: [(&str, Title); 10] = [
     ("table-and-documents", || t!("prose-widget-table-and-documents")),
     ("monte-carlo", || t!("prose-widget-monte-carlo")),
+    ("split-votes", || t!("prose-widget-split-votes")),
+    ("two-majorities", || t!("prose-widget-two-majorities")),
     ("quorum-table", || t!("prose-widget-quorum-table")),
     ("availability", || t!("prose-widget-availability")),
     ("service-generator", || t!("prose-widget-service-generator")),

@@ -23,10 +23,10 @@ pub struct Lesson {
     pub setup: Script,
     /// Lines from the set-up to the moment in the picture for shared links.
     pub picture: Script,
-    /// For each goal, the line of its predicate in `lesson.toml`.
-    pub predicate_lines: Vec<usize>,
-    /// For each goal, the lines that make a cluster of its own, if it has one.
-    pub starts: Vec<Option<Script>>,
+    /// For each goal, what only the check needs.
+    pub sources: Vec<GoalSource>,
+    /// What its incidents can be caused by.
+    pub(super) causes: Vec<super::manifest::Cause>,
     /// Number of [`LessonData::predictions`] that come before the goals. The others form the final
     /// check.
     pub predicted: usize,
@@ -57,6 +57,21 @@ impl Lesson {
     pub fn files(&self) -> &[LessonFile] {
         &self.files
     }
+}
+
+/// The scripts of a goal, with their positions.
+#[derive(Clone, Debug)]
+pub struct GoalSource {
+    /// The line of its predicate in `lesson.toml`, or else of its ID.
+    pub line: usize,
+    /// The lines that make a cluster of its own, if it has one.
+    pub start: Option<Script>,
+    /// Ways that must not reach it.
+    pub wrong: Vec<Script>,
+    /// Other ways than the solution that must reach it.
+    pub also: Vec<Script>,
+    /// A line that shows an incident's cause, and a part of what it prints.
+    pub clue: Option<(String, String)>,
 }
 
 /// A file that a lesson's page shows.

@@ -29,10 +29,10 @@ mod versions;
 #[cfg(not(target_arch = "wasm32"))]
 mod wording;
 
-pub use check::{check, check_all, check_command, warnings};
+pub use check::{check, check_all, check_command, check_incident, warnings};
 pub use course::{Course, colour, load_course, logo_type};
 pub use examples::{Examples, load_examples};
-pub use lesson::{Block, Lesson, LessonError, LessonFile, Script};
+pub use lesson::{Block, GoalSource, Lesson, LessonError, LessonFile, Script};
 pub use load::{load_all, load_glossary};
 pub use parcel::Parcel;
 pub use parts::home_list_html;

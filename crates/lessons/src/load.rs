@@ -4,11 +4,13 @@
 //! It reports errors that show without running a lesson, with file and line: unknown fields, a goal
 //! without a hint, a dead link. `check` finds the others.
 
+mod goals;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lab_core::lesson::{Edition, GoalData, LessonData, LessonLink, PredictionData, Release};
+use lab_core::lesson::{Edition, LessonData, LessonLink, PredictionData, Release};
 use script::{Command, Line, parse_script};
 use serde::de::DeserializeOwned;
 
@@ -234,7 +236,7 @@ impl ManifestReader<'_> {
                 _ => Release::NEWEST,
             },
             setup: manifest.setup.as_ref().map_or_else(String::new, |text| text.get_ref().clone()),
-            goals: goals(manifest),
+            goals: goals::data(manifest),
             predictions: choices(manifest),
             solution: solutions.first().map(|script| lines(&script.text)).unwrap_or_default(),
             panels: manifest.panels.iter().map(|panel| panel.get_ref().clone()).collect(),
@@ -255,16 +257,8 @@ impl ManifestReader<'_> {
             time_limit_seconds: *manifest.time_limit_seconds.get_ref(),
             setup: self.optional_script(manifest.setup.as_ref()),
             picture: self.optional_script(manifest.picture.as_ref()),
-            predicate_lines: manifest
-                .goals
-                .iter()
-                .map(|goal| first_line(self.text, goal.get_ref().predicate.span()))
-                .collect(),
-            starts: manifest
-                .goals
-                .iter()
-                .map(|goal| goal.get_ref().start.as_ref().map(|text| self.script(text)))
-                .collect(),
+            sources: manifest.goals.iter().map(|goal| self.source(goal)).collect(),
+            causes: manifest.causes.clone(),
             predicted: manifest.predictions.len(),
             solutions,
             blocks: Vec::new(),
@@ -345,29 +339,6 @@ impl ManifestReader<'_> {
         }
     }
 
-    fn check_goals(&mut self, manifest: &Manifest) {
-        if manifest.goals.is_empty() {
-            self.error(manifest.id.span().start, "a lesson has at least one goal");
-        }
-        let first_has_start = manifest.goals.first().map(|goal| goal.get_ref().start.is_some());
-        let mut seen = BTreeSet::new();
-        for goal in &manifest.goals {
-            let (start, goal) = (goal.span().start, goal.get_ref());
-            if !seen.insert(goal.id.get_ref()) {
-                self.error(goal.id.span().start, "another goal has this id");
-            }
-            if Some(goal.start.is_some()) != first_has_start {
-                self.error(start, "either every goal has a `start` or none");
-            }
-            if goal.hints.iter().all(|hint| hint.trim().is_empty()) {
-                self.error(start, format!("the goal {} has no hint", goal.id.get_ref()));
-            }
-            for text in goal.hints.iter().chain([&goal.text, &goal.because]) {
-                self.check_text(start, text);
-            }
-        }
-    }
-
     /// Checks predictions and questions, which share their IDs.
     fn check_choices(&mut self, manifest: &Manifest) {
         let mut seen = BTreeSet::new();
@@ -378,6 +349,11 @@ impl ManifestReader<'_> {
             if !seen.insert(choice.id.get_ref()) {
                 let message = format!("another prediction or question has the id of this {what}");
                 self.error(choice.id.span().start, message);
+            }
+            let is_goal =
+                |id: &toml::Spanned<String>| manifest.goals.iter().any(|it| it.get_ref().id == *id);
+            if let Some(id) = choice.settled_by.as_ref().filter(|id| !is_goal(id)) {
+                self.error(id.span().start, format!("there is no goal {}", id.get_ref()));
             }
             if choice.options.len() < 2 {
                 self.error(start, format!("a {what} has at least two options"));
@@ -407,7 +383,9 @@ impl ManifestReader<'_> {
             };
             self.error(manifest.id.span().start, message);
         }
-        if manifest.commands.is_empty() {
+        // `check` tries each goal's part in its cluster, with that goal's commands.
+        let has_own = manifest.goals.iter().any(|goal| !goal.get_ref().commands.is_empty());
+        if manifest.commands.is_empty() || has_own {
             return;
         }
         for solution in &manifest.solutions {
@@ -445,23 +423,6 @@ impl ManifestReader<'_> {
     }
 }
 
-fn goals(manifest: &Manifest) -> Vec<GoalData> {
-    let goal = |goal: &toml::Spanned<super::manifest::GoalTable>| {
-        let goal = goal.get_ref();
-        GoalData {
-            id: goal.id.get_ref().clone(),
-            text: goal.text.trim().to_owned(),
-            kind: goal.kind,
-            predicate: goal.predicate.get_ref().trim().to_owned(),
-            start: goal.start.as_ref().map_or_else(String::new, |text| text.get_ref().clone()),
-            view: goal.view,
-            hints: goal.hints.iter().map(|hint| hint.trim().to_owned()).collect(),
-            because: goal.because.trim().to_owned(),
-        }
-    };
-    manifest.goals.iter().map(goal).collect()
-}
-
 /// The predictions, followed by the questions.
 fn choices(manifest: &Manifest) -> Vec<PredictionData> {
     let prediction = |prediction: &toml::Spanned<super::manifest::PredictionTable>| {
@@ -472,6 +433,11 @@ fn choices(manifest: &Manifest) -> Vec<PredictionData> {
             options: prediction.options.clone(),
             answer: prediction.answer.get_ref().saturating_sub(1),
             because: prediction.because.trim().to_owned(),
+            settled_by: prediction
+                .settled_by
+                .as_ref()
+                .map(|it| it.get_ref().clone())
+                .unwrap_or_default(),
         }
     };
     manifest.predictions.iter().chain(&manifest.questions).map(prediction).collect()
@@ -479,7 +445,7 @@ fn choices(manifest: &Manifest) -> Vec<PredictionData> {
 
 /// Lines of a script without blank ones; a here-document stays with its line. `check` reports
 /// invalid scripts.
-fn lines(script: &str) -> Vec<String> {
+pub(super) fn lines(script: &str) -> Vec<String> {
     let lines = parse_script(script).unwrap_or_default();
     lines.iter().filter(|line| !matches!(line.command, Command::Blank)).map(Line::text).collect()
 }
@@ -490,8 +456,12 @@ fn unknown_command(word: &str) -> Option<String> {
     if known.iter().any(|known| known == word) {
         return None;
     }
-    let error = script::parse_line(word).err().map(|error| error.message);
-    Some(error.unwrap_or_else(|| format!("no line can begin with `{word}`")))
+    match script::parse_line(word) {
+        // A filter or another tool of the shell.
+        Ok(Line { command: Command::Shell(_), .. }) => None,
+        Ok(_) => Some(format!("no line can begin with `{word}`")),
+        Err(error) => Some(error.message),
+    }
 }
 
 fn link_neighbours(drafts: &mut [Draft], errors: &mut Vec<LessonError>) {

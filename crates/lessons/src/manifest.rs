@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
 
 use lab_core::explain::subjects::View;
-use lab_core::lesson::GoalKind;
+use lab_core::lesson::{ActionData, GoalKind, MissData};
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -54,6 +54,9 @@ pub(super) struct Manifest {
     pub(super) questions: Vec<Spanned<PredictionTable>>,
     #[serde(default)]
     pub(super) solutions: Vec<SolutionTable>,
+    /// What the incidents can be caused by.
+    #[serde(default)]
+    pub(super) causes: Vec<Cause>,
 }
 
 /// `[cluster]`.
@@ -70,19 +73,51 @@ pub(super) struct ClusterTable {
 pub(super) struct GoalTable {
     pub(super) id: Spanned<String>,
     pub(super) text: String,
-    #[serde(default = "reach")]
+    #[serde(default)]
     pub(super) kind: GoalKind,
-    pub(super) predicate: Spanned<String>,
+    pub(super) predicate: Option<Spanned<String>>,
     /// Lines that make a cluster of its own for this goal.
     pub(super) start: Option<Spanned<String>>,
     pub(super) view: Option<View>,
     #[serde(default)]
     pub(super) hints: Vec<String>,
     pub(super) because: String,
+    #[serde(default)]
+    pub(super) actions: Vec<Spanned<ActionData>>,
+    #[serde(default)]
+    pub(super) misses: Vec<Spanned<MissData>>,
+    pub(super) tidy: Option<Spanned<String>>,
+    #[serde(default)]
+    pub(super) commands: Vec<Spanned<String>>,
+    /// Scripts that must not reach the goal.
+    #[serde(default)]
+    pub(super) wrong: Vec<Spanned<String>>,
+    /// More scripts that must reach it.
+    #[serde(default)]
+    pub(super) also: Vec<Spanned<String>>,
+    pub(super) harm: Option<Spanned<String>>,
+    pub(super) incident: Option<IncidentTable>,
 }
 
-fn reach() -> GoalKind {
-    GoalKind::Reach
+/// A goal's `incident`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct IncidentTable {
+    pub(super) member: String,
+    pub(super) cause: String,
+    /// A line that shows the cause in the broken cluster, and a part of what it prints.
+    pub(super) clue: String,
+    pub(super) shows: String,
+    #[serde(default)]
+    pub(super) draw: Vec<Vec<String>>,
+}
+
+/// `[[causes]]`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Cause {
+    pub(super) id: String,
+    pub(super) text: String,
 }
 
 /// `[[predictions]]` and `[[questions]]`.
@@ -94,6 +129,8 @@ pub(super) struct PredictionTable {
     pub(super) options: Vec<String>,
     /// Number of the correct option, from 1.
     pub(super) answer: Spanned<u32>,
+    /// ID of the goal whose experiment answers it.
+    pub(super) settled_by: Option<Spanned<String>>,
     pub(super) because: String,
 }
 

@@ -44,7 +44,11 @@ pub(super) fn wrong_minutes(data: &LessonData, prose: Reading, course: &Course) 
         let options: u64 = choice.options.iter().map(|option| words(option)).sum();
         words(&choice.question) + options + words(&choice.because)
     });
-    let told = data.goals.iter().map(|goal| words(&goal.text) + words(&goal.because));
+    let told = data.goals.iter().map(|goal| {
+        let actions =
+            goal.actions.iter().map(|action| words(&action.text) + words(&action.caption));
+        words(&goal.text) + words(&goal.because) + actions.sum::<u64>()
+    });
     let read = prose.words + choices.sum::<u64>() + told.sum::<u64>();
     let words_a_minute = course.words_a_minute.max(1);
     let seconds = read * 60 / words_a_minute

@@ -178,7 +178,11 @@ mod tests {
         for lesson in load_all(&folder).unwrap() {
             let file = Parcel::of(&lesson, load_glossary(&folder).unwrap()).unwrap().json();
             let parcel = Parcel::from_files(vec![("any.json".into(), file.into())]).unwrap();
-            assert_eq!(load_parcel(&parcel).unwrap().data.opening(), lesson.data.opening());
+            let (mut handed_on, own) =
+                (load_parcel(&parcel).unwrap().data.opening(), lesson.data.opening());
+            // A parcel has no earlier versions.
+            handed_on.versions.first.clone_from(&own.versions.first);
+            assert_eq!(handed_on, own);
         }
     }
 

@@ -1,12 +1,13 @@
-//! Renders the parts of a lesson's page that are not plain text: goals, questions, listings,
+//! Renders the parts of a lesson's page that are not plain text: questions, listings,
 //! navigation, and the list of lessons.
+
+pub(crate) mod goals;
 
 use std::fmt::Write as _;
 
 use catalogue::t;
-use lab_core::lesson::{GoalData, GoalKind, Inline, LessonData, PredictionData, inline};
+use lab_core::lesson::{Inline, PredictionData, inline};
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use script::parse_script;
 
 use super::html::escape_dollars;
 use super::lesson::Lesson;
@@ -61,31 +62,6 @@ pub(super) fn text_html(text: &str) -> String {
             Inline::Code(code) => inline_code(code),
         })
         .collect()
-}
-
-/// Renders a hint. Each line in it that can be run has a button that plays it.
-fn hint_html(hint: &str) -> String {
-    inline(hint)
-        .map(|piece| match piece {
-            Inline::Text(words) => escape(words),
-            Inline::Code(code) if is_line(code) => {
-                let (line, label) = (escape(code), escape(&t!("prose-run-line", line = code)));
-                let tip = escape(&t!("prose-run-line-tip"));
-                format!(
-                    "{}<span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" \
-                     data-line=\"{line}\" aria-label=\"{label}\" title=\"{tip}\"></button></span>",
-                    inline_code(code)
-                )
-            }
-            Inline::Code(code) => inline_code(code),
-        })
-        .collect()
-}
-
-/// Whether a piece of code is a line that can be run as it is. `KEY` stands for something else.
-fn is_line(code: &str) -> bool {
-    let is_name = |word: &str| word.len() > 1 && word.chars().all(|c| c.is_ascii_uppercase());
-    !code.split(' ').any(is_name) && parse_script(code).is_ok_and(|lines| !lines.is_empty())
 }
 
 /// Renders code in a line of text.
@@ -183,101 +159,6 @@ pub(super) fn listing_html(text: &str) -> String {
     out
 }
 
-/// Renders a box with goals, with hints and solution folded. Each explanation is hidden until its
-/// goal is reached. The last box of a lesson offers to play the whole solution.
-pub(super) fn goals_html(data: &LessonData, goals: &[&GoalData], is_last: bool) -> String {
-    // The page fills these places later.
-    let count = match goals.len() {
-        1 => String::new(),
-        count => escape(&t!("prose-goal-count", count)),
-    };
-    let heading = escape(&t!("prose-goals"));
-    let mut out = format!(
-        "<section class=\"goals\" data-goals><h2>{heading} <span class=\"goals-count\" \
-         role=\"status\">{count}</span></h2>\n<ol>\n"
-    );
-    for goal in goals {
-        let (id, text) = (escape(&goal.id), text_html(&goal.text));
-        let _ = write!(out, "<li data-goal=\"{id}\">{text}");
-        if !goal.start.is_empty() {
-            let label =
-                escape(&if data.scored { t!("prose-goal-start") } else { t!("prose-goal-open") });
-            let _ = write!(
-                out,
-                "<p class=\"own-cluster\"><a class=\"button\" href=\"#case={id}\">{label}</a></p>"
-            );
-        }
-        for (at, hint) in goal.hints.iter().enumerate() {
-            let summary = if at == 0 { t!("prose-hint") } else { t!("prose-another-hint") };
-            let (summary, hint) = (escape(&summary), hint_html(hint));
-            let _ = write!(out, "<details><summary>{summary}</summary><p>{hint}</p></details>");
-        }
-        if !goal.start.is_empty() {
-            out.push_str(&solution_html(&solution_for(data, &[goal], false)));
-        }
-        let because = text_html(&goal.because);
-        let _ = write!(out, "<p class=\"goal-because\" hidden>{because}</p>");
-        if data.scored {
-            let par = solution_for(data, &[goal], false).iter().filter(|line| is_act(line)).count();
-            let _ = write!(out, "<p class=\"goal-score\" data-par=\"{par}\" hidden></p>");
-        }
-        out.push_str("</li>\n");
-    }
-    // A keyboard shortcut past the many elements between the goals and the terminal.
-    let hop = escape(&t!("prose-to-terminal"));
-    let _ = writeln!(out, "</ol>\n<button type=\"button\" class=\"hop\" data-hop>{hop}</button>");
-    let has_own_clusters = goals.iter().any(|goal| !goal.start.is_empty());
-    if !has_own_clusters {
-        out.push_str(&solution_html(&solution_for(data, goals, is_last)));
-    }
-    if is_last {
-        let done = escape(&t!("prose-goals-done"));
-        let _ = writeln!(
-            out,
-            "<div class=\"goals-foot\"><p class=\"goals-done\" hidden>{done}</p>\
-             <span id=\"solution-host\"></span></div>",
-        );
-    }
-    out + "</section>\n"
-}
-
-/// Renders a folded solution; nothing if there are no lines.
-fn solution_html(lines: &[String]) -> String {
-    if lines.is_empty() {
-        return String::new();
-    }
-    let buttons = buttons_html(&[Some(("data-solve", t!("prose-run"))), copy_button()]);
-    let (summary, listing) = (escape(&t!("prose-solution")), listing_html(&lines.join("\n")));
-    format!(
-        "<details class=\"solution\"><summary>{summary}</summary>{buttons}{listing}</details>\n"
-    )
-}
-
-/// Whether a line does something. The others are comments, or wait.
-fn is_act(line: &str) -> bool {
-    let waits = ["#", "until ", "advance ", "step", "assert "];
-    !line.trim().is_empty() && !waits.iter().any(|word| line.starts_with(word))
-}
-
-/// The solution's lines for some of the goals. A solution can be divided if it has a comment for
-/// each goal to reach, in their order; otherwise the last box shows all of it.
-pub(super) fn solution_for(data: &LessonData, goals: &[&GoalData], is_last: bool) -> Vec<String> {
-    let is_comment = |line: &String| line.starts_with('#');
-    let to_reach: Vec<&GoalData> =
-        data.goals.iter().filter(|goal| goal.kind == GoalKind::Reach).collect();
-    let begins_with_comment = data.solution.first().is_some_and(is_comment);
-    let comments = data.solution.iter().filter(|line| is_comment(line)).count();
-    if !begins_with_comment || comments != to_reach.len() {
-        return if is_last { data.solution.clone() } else { Vec::new() };
-    }
-    let mut at = 0;
-    let part_of = |line: &&String| {
-        at += usize::from(is_comment(line));
-        to_reach.get(at - 1).is_some_and(|goal| goals.contains(goal))
-    };
-    data.solution.iter().filter(part_of).cloned().collect()
-}
-
 /// Renders a question with its answers. The explanation is hidden until an answer is chosen.
 /// Predictions and final questions differ only in their class and label.
 pub(super) fn choice_html(class: &str, label: &str, prediction: &PredictionData) -> String {
@@ -295,6 +176,9 @@ pub(super) fn choice_html(class: &str, label: &str, prediction: &PredictionData)
         );
     }
     let because = text_html(&prediction.because);
+    if !prediction.settled_by.is_empty() {
+        let _ = writeln!(out, "<p class=\"pending\" hidden>{}</p>", escape(&t!("prose-pending")));
+    }
     let (right, wrong) = (escape(&t!("prose-answer-right")), escape(&t!("prose-answer-wrong")));
     let _ = writeln!(
         out,

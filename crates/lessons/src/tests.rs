@@ -1,5 +1,6 @@
 //! Lessons with one error each, and the resulting messages.
 
+mod goals;
 mod markup;
 
 use std::fs;
@@ -398,8 +399,8 @@ fn renders_complete_html_and_escapes_text() {
         "<fieldset class=\"predict\" data-predict=\"how\"><legend data-label=\"Predict first\">How many of three may fail?",
         "<input type=\"radio\" name=\"predict-how\" value=\"1\"> <span>One</span>",
         "<fieldset class=\"predict check\" data-predict=\"two\"><legend data-label=\"Check yourself\">And how many of two?",
-        "<section class=\"goals\" data-goals><h2>Now do it <span class=\"goals-count\" role=\"status\">3 goals",
-        "<li data-goal=\"write\">Write <code>joe</code>.<details><summary>Hint</summary>",
+        "<section class=\"goals\" data-goals><h2>Try it</h2>",
+        "<li data-goal=\"write\"><p class=\"goal-text\">Write <code>joe</code>.</p>",
         "<summary>Another hint</summary><p><code>crash n1</code><span class=\"flag\">&nbsp;<button type=\"button\" class=\"run-line\" data-line=\"crash n1\"",
         "<a class=\"term\" href=\"glossary.html#quorum\" data-meaning=\"A &quot;majority&quot;.\">quorum</a>",
         "<h2 id=\"what-then\">What then?</h2>",

@@ -6,7 +6,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lab_core::lesson::{GoalData, GoalKind, LessonData, Release, Versions};
+use lab_core::lesson::{
+    ActionData, Diagnosis, GoalData, GoalKind, LessonData, MissData, Release, Versions,
+};
 use serde::{Deserialize, Serialize};
 
 use super::lesson::{Lesson, LessonError};
@@ -42,6 +44,45 @@ struct Goal {
     predicate: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     start: String,
+    /// The predicates of its actions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    actions: Vec<String>,
+    /// The predicates that lose it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    lost: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    commands: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    diagnosis: Option<Diagnosis>,
+}
+
+impl Goal {
+    fn of(goal: &GoalData) -> Goal {
+        let GoalData { id, kind, predicate, start, commands, diagnosis, .. } = goal.clone();
+        let actions = goal.actions.iter().map(|action| action.done.clone()).collect();
+        let lost = goal.misses.iter().filter(|it| it.lost).map(|it| it.when.clone()).collect();
+        Goal { id, kind, predicate, start, actions, lost, commands, diagnosis }
+    }
+
+    /// The goal without its texts.
+    fn data(self) -> GoalData {
+        let Goal { id, kind, predicate, start, actions, lost, commands, diagnosis } = self;
+        let actions = actions.into_iter().map(|done| ActionData { done, ..Default::default() });
+        let misses =
+            lost.into_iter().map(|when| MissData { when, text: String::new(), lost: true });
+        let (actions, misses) = (actions.collect(), misses.collect());
+        GoalData {
+            id,
+            kind,
+            predicate,
+            start,
+            actions,
+            misses,
+            commands,
+            diagnosis,
+            ..Default::default()
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,16 +95,16 @@ struct Question {
 
 impl Kept {
     fn of(lesson: &LessonData) -> Kept {
-        let goals = lesson.goals.iter().cloned();
-        let goals = goals.map(|GoalData { id, kind, predicate, start, .. }| Goal {
-            id,
-            kind,
-            predicate,
-            start,
-        });
         let LessonData { nodes, seed, etcd, .. } = *lesson;
         let (setup, commands) = (lesson.setup.clone(), lesson.commands.clone());
-        let rules = Rules { nodes, seed, etcd, setup, commands, goals: goals.collect() };
+        let rules = Rules {
+            nodes,
+            seed,
+            etcd,
+            setup,
+            commands,
+            goals: lesson.goals.iter().map(Goal::of).collect(),
+        };
         let questions = lesson.predictions.iter().cloned();
         let questions =
             questions.map(|it| Question { id: it.id, options: it.options, answer: it.answer });
@@ -75,11 +116,7 @@ impl Kept {
     /// The lesson as it was, as far as marking needs it.
     fn lesson(&self, today: &LessonData) -> LessonData {
         let Rules { nodes, seed, etcd, setup, commands, goals } = self.rules.clone();
-        let goal = |Goal { id, kind, predicate, start }| {
-            let (text, hints, because) = Default::default();
-            GoalData { id, kind, predicate, start, text, hints, because, view: None }
-        };
-        let goals = goals.into_iter().map(goal).collect();
+        let goals = goals.into_iter().map(Goal::data).collect();
         let versions = Versions { current: self.version.clone(), ..today.versions.clone() };
         LessonData {
             nodes,

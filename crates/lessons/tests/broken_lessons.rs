@@ -23,7 +23,7 @@ fn reports_lessons_that_cannot_be_read() {
         "01-dead-link/en.md:21: dead link: there is no lesson nowhere\n\
          02-unknown-field/lesson.toml:5: unknown field `minuets`, expected one of `format`, `id`, \
          `title`, `summary`, `minutes`, `time_limit_seconds`, `panels`, `view`, `simple`, `covered`, `scored`, `commands`, `open_ended`, \
-         `setup`, `picture`, `cluster`, `goals`, `predictions`, `questions`, `solutions`\n",
+         `setup`, `picture`, `cluster`, `goals`, `predictions`, `questions`, `solutions`, `causes`\n",
     );
 }
 

@@ -231,10 +231,53 @@ pub enum Command {
 
     /// `status`: prints a small table of the cluster.
     Status,
+    /// `expire n2`: its certificate expires, so that members and clients refuse to talk to it.
+    Expire(NodeRef),
+    /// `replace disk n2`: a part of its machine is exchanged for a good one.
+    Replace {
+        /// The part.
+        part: Part,
+        /// The machine.
+        node: NodeRef,
+    },
+    /// `diagnose n2 slow-disk`: the reader's answer to a lesson's incident.
+    Diagnose {
+        /// The member that has the fault.
+        node: NodeRef,
+        /// ID of one of the lesson's causes.
+        cause: String,
+    },
+    /// `proceed`: a run that broke a safety property goes on, until a client reads old data.
+    Proceed,
     /// `journal n2`: the last lines of a server’s own log.
     Journal(NodeRef),
     /// `help`, `help cut`.
     Help(Option<String>),
+}
+
+/// A part of a machine that an operator can replace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Part {
+    /// Its network cable: all its links.
+    Cable,
+    /// Its disk. The data is copied to the new one.
+    Disk,
+    /// Its certificate.
+    Certificate,
+}
+
+impl Part {
+    /// All parts.
+    pub const ALL: [Part; 3] = [Part::Cable, Part::Disk, Part::Certificate];
+
+    /// Its name in scripts.
+    pub fn name(self) -> &'static str {
+        match self {
+            Part::Cable => "cable",
+            Part::Disk => "disk",
+            Part::Certificate => "certificate",
+        }
+    }
 }
 
 impl Command {

@@ -87,9 +87,11 @@ fn arguments(command: &str, words: &[&str]) -> Vec<String> {
     match (command, words.len()) {
         (
             "crash" | "stop" | "ssh" | "tear" | "destroy" | "restart" | "pause" | "resume"
-            | "start" | "isolate" | "transfer" | "clock",
+            | "start" | "isolate" | "transfer" | "clock" | "expire" | "diagnose",
             0,
-        ) => nodes(),
+        )
+        | ("replace", 1) => nodes(),
+        ("replace", 0) => owned(crate::Part::ALL.map(crate::Part::name)),
         ("cut" | "heal" | "clog" | "unclog" | "loss" | "latency" | "jitter", 0) => nodes(),
         (
             "cut" | "heal" | "clog" | "unclog" | "loss" | "latency" | "jitter" | "duplicate"

@@ -113,6 +113,12 @@ impl Display for Command {
             Command::Transfer(node) => write!(formatter, "transfer {node}"),
             Command::Disable(rule) => write!(formatter, "disable {}", rule.name()),
             Command::Enable(rule) => write!(formatter, "enable {}", rule.name()),
+            Command::Expire(node) => write!(formatter, "expire {node}"),
+            Command::Replace { part, node } => write!(formatter, "replace {} {node}", part.name()),
+            Command::Diagnose { node, cause } => {
+                write!(formatter, "diagnose {node} {}", crate::tokens::quote_word(cause))
+            }
+            Command::Proceed => formatter.write_str("proceed"),
             Command::Status => formatter.write_str("status"),
             Command::Journal(node) => write!(formatter, "journal {node}"),
             Command::Help(topic) => with_optional(formatter, "help", topic.as_ref()),

@@ -60,7 +60,7 @@ const fn entry(name: &'static str, usage: &'static str, says: &'static str, grou
 }
 
 /// Every command, in the order of the help text.
-pub(super) const COMMANDS: [Entry; 52] = [
+pub(super) const COMMANDS: [Entry; 56] = [
     entry(
         "etcdctl",
         "etcdctl put name john",
@@ -127,6 +127,8 @@ pub(super) const COMMANDS: [Entry; 52] = [
     entry("resume", "resume n2", "unfreeze it (default: all that are paused)", Group::Nodes),
     entry("start", "start n6", "start a new node after etcdctl member add", Group::Nodes),
     entry("clock", "clock n2 1.2x", "make its clock run fast or slow", Group::Nodes),
+    entry("expire", "expire n2", "its certificate expires", Group::Nodes),
+    entry("replace", "replace disk n2", "give it a good disk, cable or certificate", Group::Nodes),
     entry("cut", "cut n1 n3", "let nothing through; cut n1 -> n3 cuts one way only", Group::Links),
     entry("heal", "heal n1 n3", "mend a link; alone: all of them", Group::Links),
     entry("isolate", "isolate n1", "cut all of a node’s links", Group::Links),
@@ -164,6 +166,8 @@ pub(super) const COMMANDS: [Entry; 52] = [
         Group::Raft,
     ),
     entry("enable", "enable persist-vote", "keep it again", Group::Raft),
+    entry("proceed", "proceed", "go on after a broken safety property", Group::Raft),
+    entry("diagnose", "diagnose n2 network", "name the cause of a lesson’s incident", Group::Lab),
     entry("status", "status", "a small table of all nodes", Group::Lab),
     entry("journal", "journal n2", "what etcd on n2 wrote to its log last", Group::Lab),
     entry("help", "help", "this text; help cut explains cut", Group::Lab),

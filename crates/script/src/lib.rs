@@ -37,7 +37,7 @@ mod tests;
 
 pub use self::command::{
     Assignment, At, Command, EtcdctlLine, Expansion, Flight, Ground, HereDocument, Input, JobId,
-    Line, Origin, Repeat, ShellLine, Tool,
+    Line, Origin, Part, Repeat, ShellLine, Tool,
 };
 pub use self::complete::{complete, key_under_way};
 pub use self::fault::ScriptError;
@@ -46,6 +46,7 @@ pub use self::names::{ClientName, Link, NodeRef, Ways};
 pub use self::paste::Paste;
 pub use self::reader::TypedInput;
 pub use self::remarks::remarks;
+pub use self::suggest::did_you_mean;
 pub use self::values::MessageName;
 
 use self::fault::{Fault, located};

@@ -65,6 +65,10 @@ pub(super) fn parse_command(cursor: &mut Cursor<'_>) -> Result<Command, Fault> {
         "transfer" => of_node(cursor, Command::Transfer),
         "disable" => rule(cursor).map(Command::Disable),
         "enable" => rule(cursor).map(Command::Enable),
+        "expire" => of_node(cursor, Command::Expire),
+        "replace" => replace(cursor),
+        "diagnose" => diagnose(cursor),
+        "proceed" => Ok(Command::Proceed),
         "status" => Ok(Command::Status),
         "journal" => of_node(cursor, Command::Journal),
         "help" => topic(cursor).map(Command::Help),
@@ -115,11 +119,24 @@ fn names_one_node(command: &Command) -> bool {
             | Command::Start(_)
             | Command::Isolate(_)
             | Command::Journal(_)
+            | Command::Expire(_)
+            | Command::Replace { .. }
     )
 }
 
 fn of_node(cursor: &mut Cursor<'_>, make: fn(NodeRef) -> Command) -> Result<Command, Fault> {
     node(cursor).map(make)
+}
+
+fn replace(cursor: &mut Cursor<'_>) -> Result<Command, Fault> {
+    let part = crate::Part::ALL.into_iter().find(|part| cursor.take_keyword(part.name()));
+    let part = part.ok_or_else(|| cursor.expected("`cable`, `disk` or `certificate`"))?;
+    Ok(Command::Replace { part, node: node(cursor)? })
+}
+
+fn diagnose(cursor: &mut Cursor<'_>) -> Result<Command, Fault> {
+    let node = node(cursor)?;
+    Ok(Command::Diagnose { node, cause: cursor.expect_word("a cause")?.to_owned() })
 }
 
 pub(crate) fn client(cursor: &mut Cursor<'_>) -> Result<ClientName, Fault> {

@@ -17,7 +17,7 @@ pub(crate) fn unknown(at: usize, what: &str, written: &str, words: &[&str]) -> F
 }
 
 /// The nearest word, if one is near enough; the first of several.
-pub(crate) fn did_you_mean<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
+pub fn did_you_mean<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
     let lower = written.to_ascii_lowercase();
     let length = lower.chars().count();
     if length > 40 {

@@ -289,6 +289,12 @@ impl Cluster {
         self.violation.as_deref()
     }
 
+    /// Goes on after a violation. From now on, only a wrong answer to a client stops the run.
+    pub fn proceed(&mut self) {
+        self.violation = None;
+        self.lineages.iter_mut().for_each(|lineage| lineage.checkers.check_only_answers());
+    }
+
     /// Whether a rule that safety depends on is or was off, so that the run doesn't show real Raft.
     pub fn is_modified(&self) -> bool {
         self.modified

@@ -95,9 +95,10 @@ pub(crate) fn embedded(html: &str) -> Result<String> {
     let script = "<script src=\"embed.js\"></script>";
     let html = fill(html, "<script src=\"theme.js\"></script>", &format!("{robots}\n  {script}"))?;
     let html = fill(&html, "src=\"book.js\"", "src=\"release.js\"")?;
-    let html = cut(&html, "<link rel=\"modulepreload\" href=\"examples.js\"", ">")?;
-    let html = cut(&html, "<link rel=\"modulepreload\" href=\"progress.js\"", ">")?;
-    cut(&html, "<link rel=\"modulepreload\" href=\"release.js\"", ">")
+    let of_the_book = ["examples", "goals", "actions", "goal-bar", "progress", "release"];
+    of_the_book.iter().try_fold(html, |html, name| {
+        cut(&html, &format!("<link rel=\"modulepreload\" href=\"{name}.js\""), ">")
+    })
 }
 
 /// Delays the lab's program until `static/book/open-lesson.js` has a lesson for it.
@@ -168,6 +169,9 @@ mod tests {
     fn an_embedded_lab_gets_its_own_scripts() {
         let html = "<script src=\"theme.js\"></script><script type=\"module\" src=\"book.js\"></script>\
                     <link rel=\"modulepreload\" href=\"examples.js\">\
+                    <link rel=\"modulepreload\" href=\"goals.js\">\
+                    <link rel=\"modulepreload\" href=\"actions.js\">\
+                    <link rel=\"modulepreload\" href=\"goal-bar.js\">\
                     <link rel=\"modulepreload\" href=\"progress.js\">\
                     <link rel=\"modulepreload\" href=\"release.js\">";
         let expected = "<meta name=\"robots\" content=\"noindex\">\n  \

@@ -10,4 +10,5 @@
 pub mod availability;
 pub mod chances;
 pub mod deploy;
+pub mod majorities;
 pub mod people;

@@ -1,12 +1,24 @@
 ### Questions, goals and the reader's progress.
 
+question-tell = Show the answer
 question-try-again = Try again
 
 ## Goals.
 
 # For screen readers. $because is the lesson's explanation of the goal.
 goals-announcement = Goal reached. { $because }
-goals-reached-count = { $done } of { $count }
+goals-start-again = Start again
+goals-predicted-right = Your prediction was right: { $answer }.
+goals-predicted-wrong = You predicted “{ $chosen }”. The right answer is “{ $answer }”.
+
+## The bar with the current goal.
+
+goal-bar-all-reached = All goals reached
+goal-bar-next = Next
+goal-bar-read-on = Read on
+goal-bar-next-cluster = Next cluster
+goal-bar-diagnose = Name the cause
+incident-repair = Right. Now repair it.
 
 ## Lessons in which fewer lines are better. $par is the author's best.
 

@@ -31,12 +31,25 @@ prose-record = What you have done
 
 ## Goals.
 
-prose-goals = Now do it
-prose-goal-count =
-    { $count ->
-        [one] { $count } goal
-       *[other] { $count } goals
-    }
+prose-goals = Try it
+prose-your-turn = Your turn
+prose-goal-reached = Done.
+prose-pending = Now try it. The cluster will show whether you’re right.
+prose-action-set-up = Set up
+prose-action-do = Do it
+prose-action-tidy = Clean up
+prose-action-form = Fill in the form
+prose-action-command = Show the command
+prose-action-tip = Put it into the terminal
+prose-incident = Incident
+prose-incident-draw = Another incident
+prose-incident-solved = Solved before: { $cause }
+prose-incident-member = Member
+prose-incident-cause = Cause
+prose-incident-choose = Choose…
+prose-incident-submit = That’s my diagnosis
+prose-incident-clue = The clue: `{ $line }` shows `{ $shows }`.
+prose-incident-broken = Show the broken cluster
 prose-goal-start = Start
 prose-goal-open = Open this cluster
 prose-goals-done = All done.
@@ -76,6 +89,8 @@ prose-note-back-to-place = Back to the text from note { $number }, place { $plac
 
 prose-widget-table-and-documents = The table and the documents
 prose-widget-monte-carlo = Ten thousand elections
+prose-widget-split-votes = How much randomness do timers need?
+prose-widget-two-majorities = Find two majorities that don’t overlap
 prose-widget-quorum-table = Your cluster in the table
 prose-widget-availability = How long a cluster has no quorum
 prose-widget-service-generator = Unit files for your own machines

@@ -1,4 +1,4 @@
-### The card around the picture, the current goal, and the embedded lab.
+### The card around the picture, and the embedded lab.
 
 lab-setup-failed = The cluster could not be set up: { $error }
 lab-reloading = Reloading the lab…
@@ -17,14 +17,6 @@ cover-time = Time
 cover-play = Play
 cover-pause = Pause
 
-## The bar with the current goal.
-
-current-goal-count = { $reached }/{ $count }
-# $because is the lesson's explanation of the goal.
-current-goal-solved = Solved. { $because }
-current-goal-all-reached = All goals reached
-current-goal-next-cluster = Next cluster
-
 ## A lab that is embedded in another page.
 
 embed-open-in-lab = Open in Raft Lab
@@ -32,5 +24,3 @@ embed-open-in-lab-title = Open this moment in Raft Lab
 embed-story-next = Next
 embed-story-restart = Start again
 embed-task-done = Done
-# Stands before the explanation of the goal that was reached last.
-goal-last = Last goal:

@@ -10,6 +10,7 @@ key-form-any-node-named = any node ({ $node })
 key-form-node-unavailable = { $node } ({ $condition })
 key-form-key = Key
 key-form-value = Value
+key-form-edit = Edit this value
 key-form-write = Write
 key-form-read = Read
 key-form-delete = Delete

@@ -37,6 +37,7 @@ notice-opened-link = Opened from a link. { $state }
 notice-opened-file = Opened from a file. { $state }
 notice-watch = Watch how it happened
 notice-continue = Try it yourself
+notice-caption-continue = Continue
 notice-link-differs = This version of the lab replays the link differently. You may not see what its author saw.
 notice-file-differs = This version of the lab replays the file differently. You may not see what its author saw.
 notice-link-rejected = Couldn’t open the link. { $reason }

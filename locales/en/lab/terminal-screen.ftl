@@ -3,6 +3,7 @@
 terminal-screen-label = Terminal screen
 terminal-output-label = Terminal output
 terminal-empty = Type a command, or click in the picture to see the command here. Try: { $command }
+terminal-empty-lesson = Type a command, or click one in the text. What you do in the picture appears here, too.
 terminal-earlier-lines =
     { $count ->
         [one] … { $count } earlier line

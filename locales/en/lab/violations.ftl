@@ -24,3 +24,36 @@ violation-applied-equal = The store of { $node } is wrong. Nodes that applied th
 violation-snapshot-equals-state = A snapshot of { $node } is wrong. A snapshot must hold exactly the state after its last entry (Raft §7).
 violation-one-leader-commits = { $nodes } both lead, and the leader of the older term { $term } can still commit. Only the newer leader may commit (Raft §5.1, §5.2).
 violation-read-sees-writes = A read missed a write that was already acknowledged. A linearizable read must see every such write (Raft §8, thesis §6.4).
+
+## A won round, and the two things in it that contradict each other.
+
+win-title = You broke Raft!
+win-title-stalled = You stopped the cluster!
+win-title-harm = You harmed a client!
+win-proceed = Go on until a client is harmed
+win-harm-task = Now harm a client: get an OK for a write, then make a normal read miss it.
+win-but = but
+clash-leads = { $node } leads term { $term }
+clash-voted = { $node } voted for { $other } in term { $term }
+clash-same-entry = { $node } and { $other } have the same entry { $index }
+clash-logs-differ = their logs differ before it
+clash-accepted = { $node } accepted entry { $index }
+clash-gap = { $node } lacks the entry before it
+clash-committed = Entry { $index } is committed
+clash-leader-lacks = the new leader, { $node }, doesn’t have it
+clash-lacks = { $node } has lost it, or has another one
+clash-few-disks = no majority has it on disk
+clash-knew = { $node } knew that an entry was committed
+clash-commit-back = now its commit index is back at { $index }
+clash-later-term = { $node } asked for votes in a later term
+clash-term-back = now { $node } is back in term { $term }
+clash-newer-log = { $other } has a newer log than { $node }
+clash-voted-anyway = { $other } made { $node } the leader
+clash-acknowledged = { $node } said “I have the entry”
+clash-not-on-disk = the disk of { $node } doesn’t have it
+clash-two-leaders = { $node } and { $other } both lead
+clash-old-commits = the leader of the old term { $term } can still commit
+clash-members = { $node } uses new members from entry { $index } on
+clash-overlap = their majority needs no node of the old one
+clash-write-ok = A client got OK for a write
+clash-read-missed = a later read didn’t see it

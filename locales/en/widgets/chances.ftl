@@ -51,3 +51,8 @@ chances-empty = No results yet. The chart will show how long the elections took.
 chances-summary = Half of the elections ended within { $half }, and 95% ended within { $most }.
 chances-column-time = Time
 chances-column-share = Share
+
+## The widget with one slider for the timers.
+
+split-votes-about = Each mark is a simulated election after the leader of five nodes has crashed. A message takes 100 ms.
+split-votes-result = The votes split in { $split } of { $count } elections.

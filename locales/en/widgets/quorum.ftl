@@ -40,3 +40,14 @@ quorum-table-enough-running =
 # One of these two follows if there are enough nodes.
 quorum-table-leader = { $node } is the leader.
 quorum-table-no-leader = There is no leader yet.
+
+## Two majorities.
+
+majorities-store = These nodes store your write
+majorities-vote = These nodes elect the next leader
+majorities-too-small = Each group needs at least { $quorum } nodes to be a majority. Pick more.
+majorities-shared =
+    { $count ->
+        [one] { $nodes } is in both groups. It has your write, and votes only for a node that has it, too.
+       *[other] { $nodes } are in both groups. They have your write, and vote only for a node that has it, too.
+    }

@@ -49,7 +49,7 @@ export class Learner {
     await this.page.locator(".play").waitFor();
     await this.pause();
     // A lesson shows only what it needs. The panels come a moment after the cluster; the home page has a story instead.
-    await this.page.locator(".tabs, .story").first().waitFor({ state: "attached" });
+    await this.page.locator(".tabs, .story, .panels[data-alone]").first().waitFor({ state: "attached" });
     const more = this.button("More");
     if ((await more.count()) > 0) await more.click();
     if ((await this.view.count()) > 0) await this.view.selectOption("cluster");

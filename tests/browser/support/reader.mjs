@@ -23,6 +23,8 @@ export class Reader {
     await alive(page);
     const reader = new Reader(page);
     await page.locator(".play").waitFor();
+    // The reader reads a caption, and goes on.
+    await page.evaluate(() => setInterval(() => document.querySelector('.banner[data-kind="caption"] button')?.click(), 1000));
     return reader;
   }
 
@@ -49,8 +51,12 @@ export class Reader {
 
   /// Opens the cluster of a goal's own, by the link beside the solved goal or by the one in its text.
   async opens(goal) {
-    const next = this.page.getByRole("link", { name: "Next cluster" });
-    await ((await next.count()) > 0 ? next : goal.locator("a[href^='#case=']")).click();
+    const next = this.page.getByRole("button", { name: "Next cluster" });
+    const [id, link] = [await goal.getAttribute("data-goal"), goal.locator("a[href^='#case=']")];
+    // An incident has no link in the text.
+    if ((await link.count()) === 0) await this.page.evaluate((id) => (location.hash = `case=${id}`), id);
+    else await ((await next.count()) > 0 ? next : link).dispatchEvent("click");
+    await until("its goal is open", () => this.page.locator(`[data-case="${id}"]`).count());
     await until("its cluster is there", async () => (await this.learner.lines()).length === 0);
   }
 

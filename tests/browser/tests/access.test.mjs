@@ -232,13 +232,13 @@ describe("the keyboard and screen readers", () => {
   test("a few keys lead from a goal to the terminal, and back", ({ lab }) =>
     lab.visit("reads.html", {}, async (page) => {
       const learner = await Learner.at(page);
-      await page.locator(".goals summary").first().focus();
+      await page.locator(".goals .hint summary").first().focus();
       let keys = 1;
       for (; !(await isAt(page, ".hop")); keys += 1) await page.keyboard.press("Tab");
       await page.keyboard.press("Enter");
       assert.ok(await isAt(page, "#terminal-line"));
       assert.ok(keys <= 4, `${keys} keys`);
-      await learner.ask("etcdctl get colour");
+      await learner.ask("etcdctl get city");
       await page.keyboard.press("Shift+Tab");
       await page.keyboard.press("Enter");
       assert.ok(await isAt(page, ".goals summary"));

@@ -17,6 +17,13 @@ async function opened(page) {
 }
 const cover = (page) => page.getByText("The picture is covered until you fix the cause.");
 
+async function diagnose(page, member, cause) {
+  await page.getByRole("button", { name: "Name the cause" }).click();
+  await page.getByRole("combobox", { name: "Member" }).selectOption(member);
+  await page.getByRole("combobox", { name: "Cause" }).selectOption(cause);
+  await page.getByRole("button", { name: "That’s my diagnosis" }).click();
+}
+
 describe("a covered cluster", () => {
   for (const screen of ["laptop", "phone"]) {
     test(`shows nothing but the terminal until it is healthy, on a ${screen}`, matrixUnless(screen === "phone"), ({ lab }) =>
@@ -36,25 +43,20 @@ describe("a covered cluster", () => {
         await opened(page);
         await appears(cover(page));
         assert.equal((await learner.lines()).at(-1).line, "journal n3");
+        await diagnose(page, "n3", "network");
+        await learner.atTerminal();
+        assert.match((await learner.ask("heal")).error, /does not use `heal`/);
         const field = await learner.prompt.elementHandle();
-        await learner.enter("heal");
+        await learner.enter("replace cable n3");
         await appears(page.locator(".stage .node").first());
         assert.ok(await field.evaluate((field) => field === document.activeElement), "the reader can go on typing");
         assert.equal(await cover(page).count(), 0);
         await until("the goal is reached", () => isReached(page, "old-values"));
         const isAtEnd = (screen) => screen.scrollHeight - screen.scrollTop - screen.clientHeight < 4;
         await until("the terminal shows its last line", () => page.locator(".terminal-screen").evaluate(isAtEnd));
-        await page.getByRole("link", { name: "Next cluster" }).click();
-        await appears(cover(page));
-        assert.match(await page.locator(".current-goal").innerText(), /a new leader again and again/);
-        const link = page.locator('[data-goal="new-leaders"] a:focus');
-        const isInSight = (link) => {
-          const { x, y } = link.getBoundingClientRect();
-          return document.elementFromPoint(x + 10, y + 10) === link;
-        };
-        await until("the text shows the next goal", () => link.evaluate(isInSight));
-        await learner.enter("set sync-latency n1 2ms");
-        await until("the goal is reached", () => isReached(page, "new-leaders"));
+        assert.match(await page.locator("[data-case] .goal-after").innerText(), /journal n1 shows i\/o timeout/);
+        await page.locator(".goal-bar").getByRole("button", { name: "Show the broken cluster" }).click();
+        await until("the time before the first line", async () => (await learner.lines()).length === 0);
         await page.setViewportSize({ ...page.viewportSize(), width: page.viewportSize().width + 60 });
         const fits = ({ width, height, clientWidth, clientHeight }) => Math.abs(width / height - clientWidth / clientHeight) < 0.03;
         await until("the uncovered picture isn't stretched", () => page.locator(".stage-wrap canvas").evaluate(fits));
@@ -76,25 +78,38 @@ describe("a covered cluster", () => {
       });
     }));
 
-  test("another goal has another cluster, and its link opens it again", ({ lab }) =>
-    lab.visit("what-is-wrong.html", {}, async (page) => {
-      await alive(page);
-      await appears(page.locator(".stage .node").first());
-      const open = (id) => page.locator(`[data-goal="${id}"]`).getByRole("link", { name: "Open this cluster" }).click();
-      const learner = new Learner(page);
-      await open("no-answer");
-      await appears(cover(page));
-      await learner.enter("journal n1");
-      await open("half-done");
+  test("a seed draws the incident, and a wrong diagnosis is explained before the next one", ({ lab }) =>
+    lab.visit(`what-is-wrong.html#incident=${(100_004).toString(36)}`, {}, async (page) => {
+      await opened(page);
+      const [learner, incident, address] = [new Learner(page), page.locator("[data-case]"), page.url()];
+      await appears(incident.getByText("a new leader again and again"));
+      assert.match((await learner.ask("journal n2 | grep slow")).out, /"took":"2.9s"/);
+      assert.equal(await page.locator(".goal-because:visible, .goal-text:visible").count(), 1);
+      await diagnose(page, "n1", "slow-disk");
+      await appears(incident.getByText("The disk of n2 was slow."));
+      assert.equal(await page.locator("[data-reached]").count(), 0);
+      await page.locator("[data-draw]").click();
       await until("a new terminal", async () => (await learner.lines()).length === 0);
-      assert.match((await learner.ask("etcdctl member list")).out, /unstarted/);
-      await open("half-done");
-      await until("it begins again", async () => (await learner.lines()).length === 0);
-      assert.match(page.url(), /#case=half-done$/);
+      assert.notEqual(await incident.getAttribute("data-goal"), "new-leaders");
+      assert.notEqual(page.url(), address);
     }));
 });
 
 describe("a scored goal", () => {
+  test("a win shows the contradiction, and the reader can go on to harm a client", ({ lab }) =>
+    lab.visit("break-raft.html#case=majority", {}, async (page) => {
+      await opened(page);
+      const [learner, win] = [new Learner(page), page.locator('.banner[data-kind="win"]')];
+      await learner.setsSpeed("1000");
+      for (const line of ["partition n1 n2 | n3 n4 n5", "etcdctl put name john"]) await learner.enter(line);
+      await appears(win.getByText("no majority has it on disk"));
+      await win.getByRole("button", { name: "Go on until a client is harmed" }).click();
+      await learner.type("advance 3s");
+      await learner.enter("etcdctl --endpoints=n5 get name");
+      await appears(win.getByText("You harmed a client!"));
+    }));
+
+
   test("counts the lines, keeps the best, and time stands still between them", ({ lab }) =>
     lab.visit("break-raft.html#case=step-down", {}, async (page) => {
       await opened(page);

@@ -86,10 +86,10 @@ test("a solution plays, and its goals are kept after a reload", ({ lab }) =>
     const learner = await Learner.at(page);
     await learner.setsSpeed("100");
     await learner.button("Play all solutions").click();
-    await page.getByText("All done").waitFor();
+    await page.locator('[data-goal="triangle"][data-reached]').waitFor();
     await page.reload();
     await learner.arrives();
-    assert.equal(await page.locator("[data-goal]:not([data-reached])").count(), 0);
+    assert.equal(await page.locator("[data-goal]:has(.actions):not([data-reached])").count(), 0);
   }));
 
 test("a chart is drawn at the screen's resolution, and redrawn when the theme changes", ({ lab }) =>

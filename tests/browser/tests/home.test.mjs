@@ -129,7 +129,7 @@ test("a phone has room for the text and the next goal, and a tap on the picture 
     await alive(page);
     await page.locator(".play").waitFor();
     const goal = page.locator(".current-goal");
-    assert.match(await goal.innerText(), /^0\/4\s+Crash the leader/);
+    assert.match(await goal.innerText(), /^Click the leader/);
     // Below the header, which scrolls away.
     await page.evaluate(() => window.scrollTo(0, 600));
     const card = await page.locator(".lab-card").boundingBox();

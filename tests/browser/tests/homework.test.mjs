@@ -27,9 +27,13 @@ describe("homework", () => {
         const reader = await Reader.at(page);
         await reader.reads(page.locator("[data-goals]").first());
         await reader.types("etcdctl del --prefix /people/", 15);
+        await reader.types("etcdctl get --prefix /people/ --rev=4", 15);
         await reached(page, "accident");
         await reader.types("etcdutl snapshot restore night.db --data-dir new --bump-revision 1000000000 --mark-compacted", 0);
+        await reader.types("for n in n1 n2 n3; do stop $n; done", 0);
         await reader.types("nodes 1 from new", 15);
+        await reader.types("until leader", 0);
+        await reader.types("etcdctl get --prefix /people/", 15);
         await reached(page, "restore");
         await reader.types("nodes 1", 15);
         await reader.types("etcdctl snapshot save today.db", 15);
@@ -40,7 +44,7 @@ describe("homework", () => {
         const [download] = await Promise.all([page.waitForEvent("download"), page.keyboard.press("Enter")]);
         await download.saveAs(teacher.path(screen));
         const { status, said } = await verify(teacher, screen);
-        assert.match(said, /^Zoë .*: 3 of 3 goals\n.*accident +1 line, [\d.]+ s\n.*restore +3 lines, [\d.]+ s\n.*save .*on another cluster\n/);
+        assert.match(said, /^Zoë .*: 3 of 4 goals\n.*accident +2 lines, [\d.]+ s\n.*save .*on another cluster\n.*restore +8 lines, [\d.]+ s\n/);
         assert.equal(status, 0);
       }));
   }
@@ -57,7 +61,7 @@ describe("homework", () => {
       await dialog.getByRole("button", { name: "Copy" }).click();
       await dialog.getByText("Copied.").waitFor();
       await teacher.writes("bob.txt", await page.evaluate(() => navigator.clipboard.readText()));
-      assert.match((await verify(teacher, "bob.txt")).said, /3 of 3 goals(\n.*played by the page){3}/);
+      assert.match((await verify(teacher, "bob.txt")).said, /3 of 4 goals(\n.*played by the page){3}/);
       await page.keyboard.press("Escape");
       await learner.button("Reset this lesson").click();
       await Promise.all([page.waitForEvent("load"), dialog.getByRole("button", { name: "Reset" }).click()]);

@@ -125,7 +125,7 @@ describe("storage", () => {
     assert.equal((await learner.ask("etcdctl put name john")).out, "OK");
     await page.getByRole("button", { name: /theme$/ }).click();
     await page.locator("html[data-theme=dark]").waitFor();
-    await page.getByRole("radio").first().check();
+    await page.locator(".check").getByRole("radio").first().check();
     await page.locator(".because[data-verdict]").first().waitFor();
     await page.reload();
     await learner.arrives();

@@ -18,11 +18,15 @@ const reached = (page) =>
   page
     .locator("[data-goal]")
     .evaluateAll((items) => items.filter((item) => "reached" in item.dataset).map((item) => item.dataset.goal));
-const counts = (page) => page.locator(".goals-count:not(:empty)").allInnerTexts();
 
-// The lines of the solution without comments.
-const solution = (lesson) =>
-  lesson.solution.filter((line) => line.trim() !== "" && !line.trim().startsWith("#"));
+// The goals in the lesson's own cluster. They come first.
+const guided = (lesson) => lesson.goals.filter(({ start }) => !start);
+
+// Their lines of the solution, without comments.
+function solution(lesson) {
+  let comments = 0;
+  return lesson.solution.filter((line) => (line.startsWith("#") ? comments++ < 0 : comments <= guided(lesson).length));
+}
 
 // A session starts with its cluster, so lines typed before `nodes 5` do not come back.
 const ofThisCluster = (lines) => lines.slice(lines.findLastIndex(({ line }) => line.startsWith("nodes ")) + 1);
@@ -30,23 +34,31 @@ const ofThisCluster = (lines) => lines.slice(lines.findLastIndex(({ line }) => l
 // Plays the solution of each goal that has a cluster of its own.
 async function solveOwnClusters(learner, lesson) {
   const { page } = learner;
-  for (const { id } of lesson.goals) {
+  for (const { id, diagnosis } of lesson.goals.filter(({ start }) => start)) {
+    if (diagnosis) {
+      await page.evaluate((id) => (location.hash = `case=${id}`), id);
+      await until(`the incident ${id}`, () => page.locator(`[data-case="${id}"]`).count());
+    }
     await goal(page, id).locator("[data-solve]").dispatchEvent("click");
     await until(`the goal ${id}`, async () => (await reached(page)).includes(id));
   }
 }
 
+/// One lesson of each kind. `lab lessons check` plays the solutions of all without a browser.
+const USUAL = ["key-value-versus-tables", "partitions", "back-up-and-restore", "what-is-wrong", "break-raft"];
+
 describe("lessons", () => {
   for (const lesson of lessons) {
-    test(`${lesson.id}: opens, passes axe, and its solution reaches every goal`, ({ lab }) =>
+    test(`${lesson.id}: opens, passes axe, and its solution reaches every goal`, matrixUnless(USUAL.includes(lesson.id)), ({ lab }) =>
       lab.visit(lesson.name, { viewport: { width: 1366, height: 650 } }, async (page) => {
         const learner = await Learner.at(page);
         assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), lesson.title);
         assert.deepEqual(await accessibilityFaults(page), []);
         assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "it scrolls sideways");
         await learner.setsSpeed("1000");
-        if (lesson.goals.some(({ start }) => start)) await solveOwnClusters(learner, lesson);
-        else await learner.button("Play all solutions").click();
+        if (guided(lesson).length > 0) await page.locator("#solution-host button").dispatchEvent("click");
+        await until("the guided goals are reached", async () => (await reached(page)).length === guided(lesson).length);
+        await solveOwnClusters(learner, lesson);
         await until("every goal is reached", async () => (await reached(page)).length === lesson.goals.length);
       }));
 
@@ -61,7 +73,7 @@ describe("lessons", () => {
         }
         assert.equal(await main.getByRole("radio").count(), lesson.predictions.flatMap((one) => one.options).length);
         for (const { id, hints } of lesson.goals) {
-          assert.equal(await goal(page, id).locator("details:not(.solution)").count(), hints.length, `hints of ${id}`);
+          assert.equal(await goal(page, id).locator(".hint").count(), hints.length, `hints of ${id}`);
         }
         assert.ok(lesson.goals.length >= 2, "two goals");
       }));
@@ -69,7 +81,9 @@ describe("lessons", () => {
     test(`${lesson.id}: a prediction gets an answer and is remembered`, scope, ({ lab }) =>
       lab.visit(lesson.name, {}, async (page) => {
         const learner = await Learner.at(page);
-        for (const { id, options, answer } of lesson.predictions) {
+        // The verdicts that wait for a goal: goals.test.mjs.
+        const immediate = lesson.predictions.filter((question) => !question.settled_by);
+        for (const { id, options, answer } of immediate) {
           const field = page.locator(`[data-predict="${id}"]`);
           const choices = field.getByRole("radio");
           const wrong = (answer + 1) % options.length;
@@ -85,7 +99,7 @@ describe("lessons", () => {
         }
         await page.reload();
         await learner.arrives();
-        for (const { id, answer } of lesson.predictions) {
+        for (const { id, answer } of immediate) {
           const field = page.locator(`[data-predict="${id}"]`);
           assert.ok(await field.getByRole("radio").nth(answer).isChecked());
           assert.ok(await field.locator('.because[data-verdict="right"]').isVisible());
@@ -126,14 +140,14 @@ describe("lessons", () => {
       }));
 
     // Goals with clusters of their own: cases.test.mjs and reader.test.mjs.
-    if (lesson.goals.some(({ start }) => start)) continue;
+    if (guided(lesson).length === 0) continue;
 
     test(`${lesson.id}: typing the solution reaches every goal, across a reload, and permanently`, scope, ({ lab }) =>
       lab.visit(lesson.name, {}, async (page) => {
         const learner = await Learner.at(page);
-        const all = lesson.goals.map(({ id }) => id);
+        const all = guided(lesson).map(({ id }) => id);
         assert.deepEqual(await reached(page), lesson.goals.filter(({ kind }) => kind === "keep").map(({ id }) => id));
-        const hint = goal(page, all[0]).locator("details").first();
+        const hint = goal(page, all[0]).locator(".hint").first();
         await hint.getByText("Hint").click();
         assert.equal(await hint.getAttribute("open"), "");
 
@@ -162,11 +176,10 @@ describe("lessons", () => {
 
         for (const line of lines.slice(half)) await learner.type(line);
         await until(`all goals of ${lesson.id}`, async () => (await reached(page)).length === all.length);
-        for (const count of await counts(page)) assert.match(count, /^(\d) of \1$/);
-        for (const { id, because } of lesson.goals) {
+        for (const { id, because } of guided(lesson)) {
           if (because !== "") assert.ok((await goal(page, id).innerText()).includes(because.replaceAll("`", "")));
         }
-        await page.getByText("All done").waitFor();
+        
 
         await learner.timeline.focus();
         await page.keyboard.press("Home");
@@ -175,6 +188,8 @@ describe("lessons", () => {
         await learner.button("Reset").click();
         await until("a fresh start", async () => (await learner.event()) > 0);
         assert.deepEqual(await reached(page), all, "after a reset too");
+        await solveOwnClusters(learner, lesson);
+        await page.getByText("All done").waitFor();
         await page.goto(new URL("index.html", page.url()).href);
         await page.locator(`main [data-lesson="${lesson.id}"][data-done]`).first().waitFor();
       }));
@@ -192,7 +207,7 @@ describe("lessons", () => {
           return { lines: await learner.lines(), event: await learner.event() };
         };
         const played = await plays();
-        assert.deepEqual(await reached(page), lesson.goals.map(({ id }) => id));
+        assert.deepEqual(await reached(page), guided(lesson).map(({ id }) => id));
         for (const line of solution(lesson)) assert.ok(played.lines.some((one) => one.line === line), `${line} was given`);
         await learner.setsSpeed("1000");
         assert.deepEqual(await plays(), played);
@@ -206,9 +221,9 @@ describe("lessons", () => {
       await learner.setsSpeed("story");
       await learner.button("Play all solutions").click();
       const caption = page.locator(".caption");
-      await appears(caption.getByText("The leader crashes"));
+      await appears(caption.getByText("Watch an election"));
       await appears(caption.getByText("crash leader", { exact: true }));
-      await until("it runs", async () => (await learner.lines()).at(-1).line === "crash leader");
+      await until("it runs", async () => (await learner.lines()).at(-1)?.line === "crash leader");
       await learner.pause();
       const paused = await learner.lines();
       await passes(1500);
@@ -238,15 +253,16 @@ describe("lessons", () => {
     }));
 
   test("a line in a hint runs where the reader is", ({ lab }) =>
-    lab.visit("elections.html", {}, async (page) => {
+    lab.visit("first-commands.html#case=your-turn", {}, async (page) => {
       const learner = await Learner.at(page);
-      await learner.type("crash n1");
-      const hints = goal(page, "crash");
+      await appears(page.locator("[data-case]"));
+      await learner.type("etcdctl put mine 1");
+      const hints = goal(page, "your-turn");
       await hints.getByText("Hint", { exact: true }).click();
       await hints.getByText("Another hint").click();
-      await learner.button("Run restart").click();
-      await learner.becomes(1, "runs", ({ role }) => role !== "down");
-      assert.ok((await learner.lines()).some(({ line }) => line === "crash n1"));
+      await hints.locator(".run-line").click();
+      assert.match((await learner.answered("etcdctl get tool/ --prefix --rev=9")).out, /saw/);
+      assert.ok((await learner.lines()).some(({ line }) => line === "etcdctl put mine 1"));
     }));
 
   test("a lesson shows the panels and tools that it needs, and the others on demand", ({ lab }) =>

@@ -108,6 +108,7 @@ describe("progress", () => {
   test("questions work before the program is loaded, and without it", ({ lab }) =>
     lab.visit(PAGE, { ...calm, before: (page) => page.route("**/*.wasm", (route) => route.abort()), expected: /wasm|Failed to|TypeError/ }, async (page) => {
       await question(page, "gap").getByRole("radio").nth(1).check();
+      await question(page, "gap").getByRole("button", { name: "Show the answer" }).click();
       await question(page, "gap").locator('.because[data-verdict="right"]').waitFor();
     }));
 

@@ -63,6 +63,7 @@ describe("readers", () => {
       test(`${lesson.id} on a ${screen}: typing reaches the goals, one after the other`, MATRIX, ({ lab }) =>
         lab.visit(lesson.name, SCREENS[screen], async (page) => {
           const reader = await Reader.at(page);
+          await unfold(page);
           const order = lesson.goals.filter(({ kind }) => kind !== "keep").map(({ id }) => id);
           const steps = parts(lesson);
           assert.equal(steps.length, order.length, "a part of the solution for each goal");
@@ -70,9 +71,12 @@ describe("readers", () => {
             const before = await reached(page);
             for (const id of order.slice(at)) assert.ok(!before.includes(id), `${id} was reached early`);
             const goal = page.locator(`[data-goal="${order[at]}"]`);
-            await reader.reads(goal);
             if (lesson.goals[at].start) await reader.opens(goal);
-            for (const line of lines) {
+            await reader.reads(goal);
+            // The first lines of a part may be behind a button.
+            const setUp = lesson.goals[at].actions?.[0].run.split("\n").filter(Boolean) ?? [];
+            if (setUp.length > 0) await goal.locator("[data-set-up]").first().dispatchEvent("click");
+            for (const line of lines.slice(setUp.length)) {
               // The run ends with a broken guarantee.
               if (lesson.scored) await until("the command ends", () => reader.learner.idle());
               if (lesson.scored && (await reached(page)).includes(order[at])) break;
@@ -90,7 +94,7 @@ describe("readers", () => {
 // The text must not move while a reader types a whole command or acts on a node, on any screen.
 describe("the text does not move", () => {
   for (const [screen, options] of Object.entries(SCREENS)) {
-    for (const { id, name } of lessons) {
+    for (const { id, name } of lessons.filter(({ covered }) => !covered)) {
       test(`${id} on a ${screen}`, matrixUnless(id === "elections" && screen === "phone"), ({ lab }) =>
         lab.visit(name, options, async (page) => {
           const reader = await Reader.at(page);

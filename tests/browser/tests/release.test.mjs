@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 
-import { appears, eventually, until } from "../support/clock.mjs";
+import { appears, eventually, painted, until } from "../support/clock.mjs";
 import { alive, dist, stored, TEXTS } from "../support/harness.mjs";
 import { Learner } from "../support/learner.mjs";
 import { test } from "../support/test.mjs";
@@ -47,6 +47,8 @@ test("after one visit, the whole course works without a connection", async ({ la
     await page.getByRole("search").getByRole("option").first().waitFor();
     await page.reload();
     await learner.arrives();
+    await page.locator("a.term").first().scrollIntoViewIfNeeded();
+    await painted(page);
     await page.locator("a.term").first().hover();
     await appears(page.locator(".meaning"));
     const download = page.waitForEvent("download");

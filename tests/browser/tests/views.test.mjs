@@ -22,7 +22,7 @@ const VIEWS = {
   seats: { lesson: "quorum-arithmetic", first: /Quorum: 3 of 5 needed/, says: /Quorum: 2 of 3 needed/ },
   disks: { lesson: "store-is-full", first: /quota/, says: /live data/ },
   availability: { lesson: "restart-without-outage", first: /writes/, says: /cut off for/ },
-  clients: { lesson: "leases-and-locks", first: /owner: client a/, says: /wrote city = Oslo/ },
+  clients: { lesson: "leases-and-locks", first: /wrote page = draft/, says: /wrote city = Oslo/ },
 };
 const LINES = [
   "nodes 3", "campaign n1", "until leader", "etcdctl put city Rome", "etcdctl --endpoints=n1 snapshot save night.db",
@@ -92,10 +92,15 @@ describe("the choice of a view", () => {
       assert.equal(await learner.view.inputValue(), "availability");
       await learner.atTerminal();
       await learner.setsSpeed("100");
-      const restarts = [1, 2, 3].flatMap((id) => [`crash n${id}`, "advance 5s", `restart n${id}`, "advance 5s"]);
-      for (const line of ["etcdctl --endpoints=n1 put test hello", "etcdctl --endpoints=n3 get test", ...restarts]) {
+      const health = "etcdctl endpoint health --cluster";
+      const restarts = [2, 3, 1].flatMap((id) => [health, `ssh n${id} systemctl restart etcd`, "advance 5s"]);
+      const works = [health, "etcdctl --endpoints=n1 put test hello", "etcdctl --endpoints=n3 get test"];
+      for (const line of [...works, "transfer n1", "advance 1s", ...restarts, health]) {
         await learner.type(line);
       }
+      await until("the next goal is the current one", () => page.locator('[data-goal="mistake"][data-current]').count());
+      assert.equal(await learner.view.inputValue(), "availability", "the outcome stays in sight");
+      await learner.type("status");
       await until("the goal's view is shown", async () => (await learner.view.inputValue()) === "history");
     }));
 
@@ -132,8 +137,8 @@ test("pointing at a name in the text highlights that node or key", ({ lab }) =>
     await alive(page);
     const outline = (name) => page.locator(`rect[data-name="${name}"], [data-name="${name}"] .node-focus`).first();
     const width = (name) => outline(name).evaluate((it) => getComputedStyle(it).strokeWidth);
-    for (const name of ["n3", "colour"]) {
-      const code = page.locator(".prose code", { hasText: name }).filter({ visible: true }).first();
+    for (const name of ["n3", "city"]) {
+      const code = page.locator(".prose code:not(:has(*))", { hasText: name }).filter({ visible: true }).first();
       await code.scrollIntoViewIfNeeded();
       await painted(page);
       const { x, y } = await code.evaluate((element, name) => {

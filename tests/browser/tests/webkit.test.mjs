@@ -64,7 +64,7 @@ test("a solution plays, and its goals are kept after a reload", async () => {
   });
   await safari.until("there is a solution", () => document.querySelector("#solution-host button") !== null);
   await safari.click("#solution-host button");
-  const isDone = () => document.querySelectorAll("[data-goal]:not([data-reached])").length === 0;
+  const isDone = () => document.querySelectorAll("[data-goal]:has(.actions):not([data-reached])").length === 0;
   await safari.until("all goals are reached", isDone);
   await visit("partitions.html");
   await safari.until("they are still reached", isDone);

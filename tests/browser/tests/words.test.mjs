@@ -23,7 +23,7 @@ const NAMES = [
   /context|deadline|exceeded/,
   // The start of a member's ID, and data that the text for screen readers quotes.
   /[\da-f]{6}/,
-  /colour|red|\/people\/john|John|Doe|age|location|New|York|salary/,
+  /city|Oslo|\/people\/john|John|Doe|age|location|New|York|salary/,
   // Commands that the page offers, and the number of the release.
   /loss|duplicate|clog|unclog|name|john|\d[\d.]+-[\da-f]{6}/,
 ];

@@ -104,6 +104,13 @@ pub struct ViolationView {
     pub term: Option<u64>,
 }
 
+impl ViolationView {
+    /// Whether a client got a wrong answer. Other broken properties are only seen inside the cluster.
+    pub fn harms_client(&self) -> bool {
+        self.property == Property::ReadSeesWrites
+    }
+}
+
 impl From<&sim::Violation> for ViolationView {
     fn from(violation: &sim::Violation) -> ViolationView {
         ViolationView {

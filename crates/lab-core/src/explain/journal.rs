@@ -111,8 +111,13 @@ impl Journal {
         self.kept.get(place).into_iter().flat_map(|lines| lines.iter().map(Arc::as_ref))
     }
 
-    /// Lines that servers write at an event.
-    pub(crate) fn tell(&mut self, cluster: &Cluster, event: &Event) -> Vec<Arc<LogLine>> {
+    /// Lines that servers write at an event. The certificates of the `expired` nodes are invalid.
+    pub(crate) fn tell(
+        &mut self,
+        cluster: &Cluster,
+        event: &Event,
+        expired: NodeSet,
+    ) -> Vec<Arc<LogLine>> {
         let (Some(node), Some(state)) = (event.node, event.state) else { return Vec::new() };
         let memory = self.memories.get_mut(usize::from(node.0).saturating_sub(1));
         // No server runs while a machine changes its data directory.
@@ -133,7 +138,7 @@ impl Journal {
             memory.alarms = told.alarms(memory.alarms);
             if event.kind == EventKind::Tick && event.at >= memory.probed + PROBE_INTERVAL {
                 memory.probed = event.at;
-                told.probe();
+                told.probe(expired);
             }
         } else {
             told.started(memory);

@@ -33,4 +33,4 @@ pub mod subjects;
 pub(crate) mod uptime;
 pub mod view;
 mod wording;
-mod words;
+pub(crate) mod words;

@@ -19,6 +19,9 @@ pub(crate) fn waits_for(cluster: &Cluster, nodes: &[NodeId]) -> String {
     format!("{who} {state}: this command has no timeout and waits until you press Ctrl-C")
 }
 
+/// The warning that a real client prints before it gives up.
+pub(crate) const EXPIRED: &str = "a server's handshake failed: x509: certificate has expired";
+
 /// Explains why no server talks to a client.
 pub(crate) fn not_admitted(certificates: Certificates) -> &'static str {
     match certificates {

@@ -23,7 +23,12 @@ impl Opening {
                 "this line starts a new cluster, but the goal is about this one".to_owned()
             }
             Some(Inner::Named(word) | Inner::Lab(word, _)) => {
-                format!("this lesson does not use `{word}`: begin the line with {others}")
+                match self.goals.iter().any(|goal| !goal.commands.is_empty()) {
+                    true => format!("this goal rules out `{word}`: begin the line with {others}"),
+                    false => {
+                        format!("this lesson does not use `{word}`: begin the line with {others}")
+                    }
+                }
             }
             _ => format!(
                 "this lesson must see which commands run: write {others} without a variable or shell around it"

@@ -5,7 +5,7 @@ use script::predicate::Predicate;
 use script::shell::{Host as _, Seat, Shell};
 use script::{At, ClientName, Command, Ground, JobId, Line, Origin};
 use sim::member::Micros;
-use sim::{Action, EventKind};
+use sim::{Action, EventKind, Property};
 
 use super::judge::Judge;
 use super::live::{Live, Trace};
@@ -189,7 +189,10 @@ impl Live {
     ) -> Begun {
         match steer::actions(command, &self.cluster) {
             Err(message) => return Err(message).into(),
-            Ok(Some(actions)) => return self.steer(actions, request, traced),
+            Ok(Some(actions)) => {
+                let actions = self.without_expired_links(actions);
+                return self.steer(actions, request, traced);
+            }
             Ok(None) => {}
         }
         Begun::Waits(match command {
@@ -210,6 +213,10 @@ impl Live {
             }
             Command::NodesFrom { nodes, from } => {
                 return self.restore_all(*nodes, from, request, traced).into();
+            }
+            Command::Expire(node) => return self.expire(*node, request, traced).into(),
+            Command::Replace { part, node } => {
+                return self.replace(*part, *node, request, traced).into();
             }
             other => return Begun::Ended(self.at_once(other, &request.client, traced)),
         })
@@ -273,6 +280,8 @@ impl Live {
             Command::Kill(job) => self.kill(*job, client, traced),
             Command::Interrupt => self.interrupt(client, traced),
             Command::Status => terminal::status(&self.cluster),
+            Command::Diagnose { node, cause } => self.diagnose(*node, cause),
+            Command::Proceed => self.proceed(),
             Command::Journal(node) => match steer::resolve(*node, &self.cluster) {
                 Ok(id) if self.cluster.node(id).starts() == 0 => {
                     terminal::refused(&format!("{id} has never run, so it has no log"))
@@ -282,6 +291,20 @@ impl Live {
             },
             Command::Help(topic) => terminal::help(topic.as_deref()),
             _ => Output::default(),
+        }
+    }
+
+    /// Goes on after a broken safety property, unless a client got a wrong answer.
+    fn proceed(&mut self) -> Output {
+        match self.cluster.violation().map(|violation| violation.property) {
+            None => terminal::refused("the run hasn't stopped"),
+            Some(Property::ReadSeesWrites) => {
+                terminal::refused("a client has got a wrong answer, so this run is over")
+            }
+            Some(_) => {
+                self.cluster.proceed();
+                Output::default()
+            }
         }
     }
 

@@ -3,6 +3,7 @@
 mod calls;
 #[cfg(test)]
 mod tests;
+mod unmet;
 
 use script::predicate::{
     Atom, Caller, Equality, Fate, KeyState, Place, Predicate, Quantity, RoleName,
@@ -13,6 +14,7 @@ use sim::member::raft_core::{MessageKind, NodeId, RoleKind};
 use sim::member::{MaintenanceResponse, Member, Micros, Request, Response};
 use sim::{CallId, Cluster, Condition, Event, EventKind, HistoryRecord, Node, Outcome};
 
+pub(super) use self::unmet::Unmet;
 use crate::explain::stage::SLOW_DISK;
 
 /// Judges one predicate over a run.
@@ -68,11 +70,17 @@ impl Judge {
         Judge { root, calls }
     }
 
-    /// Observes an event. `cluster` is the state after it.
-    pub(super) fn observe(&mut self, cluster: &Cluster, event: &Event) {
+    /// Observes an event, and returns whether the predicate happens at it. `cluster` is the state
+    /// after it.
+    pub(super) fn observe(&mut self, cluster: &Cluster, event: &Event) -> bool {
         let ended = self.calls.catch_up(cluster, Some(event));
         let moment = Moment { cluster, event, calls: &self.calls, ended: &ended };
-        self.root.observe(&moment);
+        self.root.observe(&moment)
+    }
+
+    /// Whether the predicate names no call of a client. Then what it holds for is no old event.
+    pub(super) fn is_about_state(&self) -> bool {
+        self.calls.callers.is_empty()
     }
 
     /// Whether the predicate holds now.
@@ -107,6 +115,7 @@ impl Watch {
                 | Atom::WatchRefused
                 | Atom::WatchCaughtUp
                 | Atom::TxnSucceeded
+                | Atom::TxnOn { .. }
                 | Atom::TxnRefused),
             ) => Watch::Once { atom: atom.clone(), seen: false },
             Predicate::Atom(atom) => {
@@ -346,6 +355,9 @@ fn happens_once(atom: &Atom, cluster: &Cluster, event: &Event) -> bool {
                 _ => false,
             }
         }
+        Atom::TxnOn { prefix, succeeded } if event.kind == EventKind::Return => {
+            event.call.is_some_and(|call| calls::txn_on(cluster, call, prefix) == Some(*succeeded))
+        }
         Atom::SnapshotSaved => {
             let outcome = event.call.and_then(|call| cluster.outcome(call));
             let is_saved = |outcome| {
@@ -432,6 +444,7 @@ fn holds(atom: &Atom, cluster: &Cluster) -> bool {
         | Atom::WatchRefused
         | Atom::WatchCaughtUp
         | Atom::TxnSucceeded
+        | Atom::TxnOn { .. }
         | Atom::TxnRefused => false,
     }
 }
@@ -562,10 +575,16 @@ fn is_agreed(cluster: &Cluster) -> bool {
 
 /// Whether no running voter reaches a majority of the configured voters.
 fn is_quorum_lost(cluster: &Cluster) -> bool {
-    !cluster.peers().any(|node| {
+    with_quorum(cluster).next().is_none()
+}
+
+/// The running voters that reach a majority of the configured voters.
+fn with_quorum(cluster: &Cluster) -> impl Iterator<Item = NodeId> {
+    let has_quorum = |node: &&Node| {
         let is_voter = |member: &Member| member.raft().configuration().is_voter(node.id());
         node.is_running()
             && node.member().is_some_and(is_voter)
             && cluster.reaches_quorum(node.id())
-    })
+    };
+    cluster.peers().filter(has_quorum).map(Node::id)
 }

@@ -13,10 +13,10 @@ use script::shell::Shell;
 use sim::VecMap;
 use sim::member::Micros;
 use sim::member::kv_core::{LeaseId, Store};
-use sim::member::raft_core::NodeId;
+use sim::member::raft_core::{NodeId, NodeSet};
 use sim::{CallId, Chunks, Cluster, Event, EventKind, Settings};
 
-use super::goals::{GoalState, ParsedGoal};
+use super::goals::{Cue, GoalState, ParsedGoal};
 use super::judge::Judge;
 use super::machines::Machine;
 use super::running::{Running, WaitingFor};
@@ -78,8 +78,12 @@ pub(super) struct Live {
     pub(super) paused: VecMap<ClientName, ()>,
     /// Judges of predicates that depend on the past. They have observed every event.
     pub(super) standing: Vec<(Predicate, Judge)>,
-    parsed_goals: Vec<ParsedGoal>,
-    goals: Vec<GoalState>,
+    /// Members whose certificates have expired.
+    pub(super) expired: NodeSet,
+    pub(super) parsed_goals: Vec<Arc<ParsedGoal>>,
+    pub(super) goals: Vec<GoalState>,
+    /// The latest action with a caption that was done.
+    pub(super) cue: Option<Cue>,
 }
 
 /// Position of a call in [`Live::calls`]. Call IDs start at 1.
@@ -93,7 +97,7 @@ impl Live {
         settings: &Settings,
         entries: Chunks<Arc<TerminalEntry>>,
         standing: &[Predicate],
-        goals: &[ParsedGoal],
+        goals: &[Arc<ParsedGoal>],
     ) -> Live {
         let judges = standing.iter().map(|predicate| (predicate.clone(), Judge::new(predicate)));
         Live {
@@ -124,6 +128,8 @@ impl Live {
             standing: judges.collect(),
             parsed_goals: goals.to_vec(),
             goals: Vec::new(),
+            expired: NodeSet::default(),
+            cue: None,
         }
     }
 
@@ -173,7 +179,7 @@ impl Live {
         events.reverse();
         while let Some(event) = events.pop() {
             self.note(&event);
-            let logged = self.journal.tell(&self.cluster, &event);
+            let logged = self.journal.tell(&self.cluster, &event, self.expired);
             let mut next = self.called(&event).or_else(|| self.due());
             if let Some(traced) = traced {
                 traced.push(Traced::Event(Box::new(event)));
@@ -205,9 +211,7 @@ impl Live {
         for (_, judge) in &mut self.standing {
             judge.observe(&self.cluster, event);
         }
-        for goal in &mut self.goals {
-            goal.observe(&self.cluster, event);
-        }
+        self.observe_goals(event);
         for running in &mut self.running {
             running.observe(&self.cluster, event);
         }
@@ -365,15 +369,16 @@ impl Live {
 
     /// Starts judging the goals.
     pub(super) fn begin_goals(&mut self) {
-        let cluster = &self.cluster;
+        let (cluster, lines) = (&self.cluster, self.entries.len());
         self.goals_from_micros = cluster.now().0;
         self.setup_acts = self.inner_acts.iter().filter(|seq| **seq < cluster.seq().0).count();
-        self.goals = self.parsed_goals.iter().map(|goal| GoalState::begin(goal, cluster)).collect();
+        self.goals =
+            self.parsed_goals.iter().map(|goal| GoalState::begin(goal, cluster, lines)).collect();
     }
 
     /// IDs of the goals that were reached in this run, and when.
     pub(super) fn newly_reached(&self) -> impl Iterator<Item = (String, u64)> {
-        self.goals.iter().filter_map(|goal| Some((goal.id.clone(), goal.reached()?)))
+        self.goals.iter().filter_map(|goal| Some((goal.rules.data.id.clone(), goal.reached()?)))
     }
 
     /// State of all goals. `reached` has the reader's own goals from all runs, and `borrowed` those
@@ -386,10 +391,10 @@ impl Live {
         self.goals
             .iter()
             .map(|goal| {
-                let own = reached.get(&goal.id);
-                let seq = own.or_else(|| borrowed?.get(&goal.id)).copied();
+                let own = reached.get(&goal.rules.data.id);
+                let seq = own.or_else(|| borrowed?.get(&goal.rules.data.id)).copied();
                 GoalView {
-                    id: goal.id.clone(),
+                    id: goal.rules.data.id.clone(),
                     reached: goal.is_kept() || seq.is_some(),
                     is_own: own.is_some() || (goal.is_kept() && borrowed.is_none()),
                     seq,

@@ -8,6 +8,7 @@
 //! session clones the nearest checkpoint and replays the lines at their events.
 
 mod checkpoints;
+mod coach;
 mod commands;
 mod discarded;
 mod execute;
@@ -16,6 +17,7 @@ mod goals;
 mod judge;
 mod live;
 mod machines;
+mod parts;
 mod process;
 mod programs;
 mod proof;
@@ -43,6 +45,8 @@ use script::{At, Command, Line, ScriptError};
 use sim::member::{Edition, Micros, Release};
 use sim::{Chunks, Cluster, Event, HistoryRecord, Setting, Settings, duration_text};
 
+pub use self::coach::{Coaching, Note};
+pub use self::goals::Cue;
 pub use self::proof::{Proof, ProofError};
 pub use self::queue::Given;
 pub use self::setup::Setup;
@@ -428,8 +432,13 @@ impl Session {
                 None if self.live.cluster.violation().is_some() => return Progress::Stopped,
                 None => return Progress::Reached,
             }
+            let cue = self.live.cue;
             if !self.step() {
                 return Progress::Stopped;
+            }
+            // The caller may want to pause at this very event.
+            if self.live.cue != cue {
+                break;
             }
         }
         Progress::Pending
@@ -492,7 +501,10 @@ impl Session {
 
     fn after_event(&mut self) {
         let seq = self.seq();
-        if self.timeline.setup_end == Some(seq) {
+        // The reader's first lines can come at the last event of the set-up, too.
+        if self.timeline.setup_end == Some(seq)
+            && (self.live.goals.is_empty() || self.live.cursor <= self.recorded_setup_lines())
+        {
             self.live.begin_goals();
         }
         self.note_goals();

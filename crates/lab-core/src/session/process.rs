@@ -328,7 +328,8 @@ impl Live {
         process.calls = calls;
         let mut events: Vec<Event> =
             over.iter().filter_map(|(_, call)| self.cluster.cancel(*call)).collect();
-        for ask in asks {
+        for mut ask in asks {
+            ask.endpoints.retain(|node| !self.expired.contains(*node));
             let call = Call {
                 client: ClientId::from(client.as_str()),
                 // Without a good certificate, no server can be reached.
@@ -363,6 +364,8 @@ impl Live {
                 let why = remarks::not_admitted(self.cluster.settings().certificates);
                 self.write_last(PieceKind::Remark, why);
             }
+        } else if is_late && !self.expired.is_empty() {
+            self.write_last(PieceKind::Remark, remarks::EXPIRED);
         } else if let Some(nodes) = self.without_server(process).filter(|_| is_watched) {
             let why = remarks::waits_for(&self.cluster, nodes);
             self.write_last(PieceKind::Remark, &why);

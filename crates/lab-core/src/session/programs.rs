@@ -156,6 +156,11 @@ impl Live {
         if node.is_none_or(|node| node.is_crashed() || node.is_stopping()) {
             return Begun::Ended(curl.refused());
         }
+        if self.expired.contains(curl.node) {
+            return Begun::Ended(
+                curl.failed(60, "SSL certificate problem: certificate has expired"),
+            );
+        }
         let words = format!("GET {}", curl.path);
         let unwelcome =
             curl.failed(56, "TLS alert: certificate required: add --cacert, --cert and --key");

@@ -121,7 +121,7 @@ impl Session {
     }
 
     /// Number of recorded lines that came from the set-up.
-    fn recorded_setup_lines(&self) -> usize {
+    pub(super) fn recorded_setup_lines(&self) -> usize {
         let lines = parse_script(&self.opening.setup).unwrap_or_default();
         let edition = self.timeline.settings.edition;
         let last =
@@ -170,10 +170,7 @@ mod tests {
             text: String::new(),
             kind: GoalKind::Reach,
             predicate: "down = 0".to_owned(),
-            start: String::new(),
-            view: None,
-            hints: Vec::new(),
-            because: String::new(),
+            ..GoalData::default()
         };
         Session::new(Opening {
             setup: "until leader\ncrash n2".to_owned(),

@@ -94,6 +94,11 @@ impl Session {
         u64::from_str_radix(digits, 16).ok()
     }
 
+    /// The seed of a saved session's cluster.
+    pub fn saved_seed(text: &str) -> Option<u64> {
+        text.lines().find_map(|line| line.strip_prefix("seed ")?.trim().parse().ok())
+    }
+
     /// Restores a session from a text of [`Session::saved`], at the same event.
     ///
     /// # Errors
@@ -254,9 +259,7 @@ mod tests {
             text: String::new(),
             kind,
             predicate: predicate.to_owned(),
-            view: None,
-            hints: Vec::new(),
-            because: String::new(),
+            ..GoalData::default()
         };
         let goals = vec![
             goal("one-down", GoalKind::Reach, "down = 1"),

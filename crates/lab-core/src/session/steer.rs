@@ -79,6 +79,10 @@ pub(super) fn actions(command: &Command, cluster: &Cluster) -> Result<Option<Vec
         | Command::Step(_)
         | Command::Until { .. }
         | Command::Assert(_)
+        | Command::Expire(_)
+        | Command::Replace { .. }
+        | Command::Diagnose { .. }
+        | Command::Proceed
         | Command::Status
         | Command::Journal(_)
         | Command::Help(_) => return Ok(None),

@@ -104,6 +104,11 @@ pub(super) fn why_not(command: &Command, runs: bool) -> Option<String> {
             Some(format!("{real} starts from a restored backup only: see `help nodes`"))
         }
         Command::Disk { .. } => Some(format!("all nodes of {real} have this machine's disk")),
+        Command::Expire(_) | Command::Replace { .. } => {
+            Some(format!("all nodes of {real} are on this machine, and have no certificates"))
+        }
+        Command::Diagnose { .. } => Some(format!("{real} has no lesson with an incident")),
+        Command::Proceed => Some(format!("the safety checkers don't run on {real}")),
         Command::Clock { .. } => Some(format!("all nodes of {real} have this machine's clock")),
         Command::Type(_) => Some(format!("{real} takes no typed input: use a here-document")),
         Command::Step(_) => Some(format!("{real} cannot be stepped; `advance` waits")),
@@ -162,6 +167,7 @@ fn unobservable_atom(atom: &Atom) -> Option<&'static str> {
         | Atom::WatchRefused
         | Atom::WatchCaughtUp
         | Atom::TxnSucceeded
+        | Atom::TxnOn { .. }
         | Atom::TxnRefused => Some("individual events aren't visible"),
         Atom::Lock { .. }
         | Atom::Number {

@@ -77,6 +77,7 @@ impl Evaluator<'_> {
             | Atom::WatchRefused
             | Atom::WatchCaughtUp
             | Atom::TxnSucceeded
+            | Atom::TxnOn { .. }
             | Atom::TxnRefused => false,
         }
     }

@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lab_core::lesson::{GoalData, GoalKind, LessonData};
+use lab_core::lesson::{Draw, GoalData, GoalKind, LessonData};
 use lab_core::session::Session;
 
 use super::work::{Run, Work};
@@ -114,6 +114,11 @@ impl<'a> Marker<'a> {
         let goal = lesson.goals.iter().find(|goal| goal.id == run.goal);
         let goal = goal.ok_or("the lesson has no such goal")?;
         let id = (lesson.id.clone(), goal.id.clone());
+        let seed = Session::saved_seed(&run.saved()).filter(|_| goal.diagnosis.is_some());
+        let drawn =
+            seed.map(|seed| Session::new(Draw::new(lesson, goal, seed).opening(lesson, goal)));
+        let drawn =
+            drawn.transpose().map_err(|error| format!("the lesson has an error: {error}"))?;
         let start = match self.starts.entry((id, lesson.versions.current.clone())) {
             Entry::Occupied(start) => start.into_mut(),
             Entry::Vacant(place) => {
@@ -123,6 +128,7 @@ impl<'a> Marker<'a> {
                 place.insert(start.map_err(|error| format!("the lesson has an error: {error}"))?)
             }
         };
+        let start = drawn.as_ref().unwrap_or(start);
         let proof = start.prove(&goal.id, &run.saved()).map_err(|error| error.to_string())?;
         let hash = Session::saved_hash(&run.saved());
         let remarks = [

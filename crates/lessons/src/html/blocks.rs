@@ -13,7 +13,7 @@ use crate::lesson::{Block, Lesson, Script};
 use crate::manifest::line_at;
 use crate::pace::{Reading, words};
 use crate::parts::{
-    choice_html, code_html, escape, example_html, goals_html, markdown, plain_code,
+    choice_html, code_html, escape, example_html, goals::goals_html, markdown, plain_code,
 };
 
 impl Renderer<'_> {
@@ -117,7 +117,7 @@ impl Renderer<'_> {
         }
         let is_last = self.placed.goals.len() == data.goals.len();
         self.heading = HeadingLevel::H2;
-        self.html(goals_html(data, &goals, is_last));
+        self.html(goals_html(self.lesson, &goals, is_last));
     }
 
     fn predict(&mut self, id: &str, text: &str, byte: usize) {

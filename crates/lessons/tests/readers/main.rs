@@ -5,9 +5,9 @@
 //!
 //! For every lesson:
 //! - The first solution has a part for each goal, below a comment of its own. Each part reaches its
-//!   own goal and no other, in any order, and also with a node down and another leader.
-//! - The text or a hint names every line that has to be typed.
-//! - The lines in [`WRONG_WAYS`] look like a goal's solution and do not reach it.
+//!   own goal and no later one, in any order. After its set-up, it also works with a node down.
+//! - A guided goal's part runs the commands of its checklist.
+//! - No wrong way reaches its goal, and each gets a sentence (`misses.rs`).
 
 use std::path::Path;
 
@@ -16,10 +16,14 @@ use lab_core::lesson::GoalData;
 use lab_core::session::{Opening, Progress, Session};
 use lessons::{Lesson, load_all};
 
+mod harm;
 mod hints;
-mod tables;
+mod incidents;
+mod misses;
 
-use tables::{AFTER, INCLUDED, WRONG_WAYS};
+/// Goals whose checklist goes on from another one: the lesson's number, the goal, and the one before.
+const AFTER: &[(u32, &str, &str)] =
+    &[(6, "stopped", "two-down"), (11, "restore", "accident"), (16, "missed", "told")];
 
 /// Number of orders of a lesson's goals to try, unless `RAFT_LAB_ALL_ORDERS` is set.
 const ORDERS: usize = 24;
@@ -132,7 +136,7 @@ fn lessons() -> Vec<Lesson> {
 /// The first solution in parts, one per goal. Each part starts with a comment.
 fn parts(lesson: &Lesson) -> Vec<Vec<&str>> {
     let mut parts: Vec<Vec<&str>> = Vec::new();
-    for line in lesson.solutions[0].text.lines().filter(|line| !line.trim().is_empty()) {
+    for line in &lesson.data.solution {
         if line.starts_with('#') {
             parts.push(Vec::new());
         } else {
@@ -146,9 +150,10 @@ fn parts(lesson: &Lesson) -> Vec<Vec<&str>> {
     parts
 }
 
-/// Plays each goal in the cluster of its own.
-fn do_own_clusters(lesson: &Lesson, key_ms: u64) {
-    for (goal, part) in lesson.data.goals.iter().zip(parts(lesson)) {
+/// Plays all goals: the guided ones in their order, the others each in its own cluster.
+fn do_all_goals(lesson: &Lesson, key_ms: u64) {
+    do_goals(lesson, &(0..guided(lesson)).collect::<Vec<_>>(), key_ms);
+    for (goal, part) in lesson.data.goals.iter().zip(parts(lesson)).skip(guided(lesson)) {
         let mut reader = Reader { key_ms, ..Reader::open_own_cluster(lesson, goal) };
         part.iter().for_each(|line| reader.line(line));
         let is_reached = !reader.reached().is_empty();
@@ -156,30 +161,24 @@ fn do_own_clusters(lesson: &Lesson, key_ms: u64) {
     }
 }
 
-/// Whether each goal of a lesson has a cluster of its own.
-fn has_own_clusters(lesson: &Lesson) -> bool {
-    lesson.starts.iter().any(Option::is_some)
+/// Number of goals in the lesson's own cluster. They come first.
+fn guided(lesson: &Lesson) -> usize {
+    lesson.data.goals.iter().take_while(|goal| goal.start.is_empty()).count()
 }
 
-/// Plays the goals in this order. Each part must reach its own goal, and no others except those in
-/// [`INCLUDED`].
+/// Plays the guided goals in this order. Each part must reach its own goal, and none that comes later in
+/// the lesson.
 fn do_goals(lesson: &Lesson, order: &[usize], key_ms: u64) {
-    if has_own_clusters(lesson) {
-        return do_own_clusters(lesson, key_ms);
-    }
     let parts = parts(lesson);
     let mut reader = Reader { key_ms, ..Reader::open(lesson) };
     let mut done = Vec::new();
     for part in order {
-        for line in &parts[*part] {
-            reader.line(line);
+        if !reader.reached().contains(part) {
+            parts[*part].iter().for_each(|line| reader.line(line));
         }
         done.push(*part);
         let id = |place: &usize| lesson.data.goals[*place].id.as_str();
-        let is_done = |other: &usize| {
-            let includes = |goal| INCLUDED.contains(&(lesson.data.number, id(goal), id(other)));
-            done.contains(other) || done.iter().any(includes)
-        };
+        let is_done = |other: &usize| done.iter().any(|goal| other <= goal);
         let reached = reader.reached();
         assert!(
             reached.contains(part) && reached.iter().all(is_done),
@@ -191,6 +190,10 @@ fn do_goals(lesson: &Lesson, order: &[usize], key_ms: u64) {
             reader.terminal()
         );
     }
+}
+
+fn has_set_up(lesson: &Lesson, goal: usize) -> bool {
+    lesson.data.goals[goal].actions.first().is_some_and(|action| !action.run.is_empty())
 }
 
 /// All orders of this many things, the natural one first.
@@ -215,7 +218,7 @@ fn orders_of_others(count: usize, first: usize) -> Vec<Vec<usize>> {
 #[test]
 fn reaches_each_goal_by_typing_its_part_of_the_solution() {
     for lesson in lessons() {
-        do_goals(&lesson, &(0..parts(&lesson).len()).collect::<Vec<_>>(), KEY_MS);
+        do_all_goals(&lesson, KEY_MS);
     }
 }
 
@@ -223,7 +226,7 @@ fn reaches_each_goal_by_typing_its_part_of_the_solution() {
 fn reaches_goals_at_any_typing_speed() {
     for lesson in lessons() {
         for key_ms in OTHER_KEYS_MS {
-            do_goals(&lesson, &(0..parts(&lesson).len()).collect::<Vec<_>>(), key_ms);
+            do_all_goals(&lesson, key_ms);
         }
     }
 }
@@ -231,13 +234,18 @@ fn reaches_goals_at_any_typing_speed() {
 #[test]
 fn reaches_goals_in_any_order() {
     let all = std::env::var_os("RAFT_LAB_ALL_ORDERS").is_some();
-    for lesson in lessons().iter().filter(|lesson| !has_own_clusters(lesson)) {
-        let orders = orders(parts(lesson).len());
+    for lesson in &lessons() {
+        let orders = orders(guided(lesson));
         let every = if all { 1 } else { orders.len().div_ceil(ORDERS) };
         let is_possible = |order: &&Vec<usize>| {
             let at = |id: &str| order.iter().position(|goal| lesson.data.goals[*goal].id == id);
             let its = AFTER.iter().filter(|after| after.0 == lesson.data.number);
+            // A goal without a set-up starts from what the earlier ones leave.
+            let is_in_place = |(place, goal): (usize, &usize)| {
+                has_set_up(lesson, *goal) || order[..place].iter().all(|before| before < goal)
+            };
             its.into_iter().all(|(_, goal, before)| at(before) < at(goal))
+                && order.iter().enumerate().all(is_in_place)
         };
         for order in orders.iter().skip(1).step_by(every).filter(is_possible) {
             do_goals(lesson, order, KEY_MS);
@@ -250,10 +258,11 @@ const CHANGED: [&str; 5] =
     ["etcdctl put other thing", "transfer follower", "advance 1s", "crash follower", "advance 1s"];
 
 #[test]
-fn reaches_goals_after_a_crash_and_under_another_leader() {
-    let is_changed = |lesson: &&Lesson| lesson.data.nodes >= 3 && !has_own_clusters(lesson);
-    for lesson in lessons().iter().filter(is_changed) {
-        for (place, part) in parts(lesson).iter().enumerate() {
+fn a_set_up_works_after_a_crash_and_under_another_leader() {
+    for lesson in lessons().iter().filter(|lesson| lesson.data.nodes >= 3) {
+        for (place, part) in
+            parts(lesson).iter().enumerate().filter(|(at, _)| has_set_up(lesson, *at))
+        {
             let mut reader = Reader::open(lesson);
             let id = &lesson.data.goals[place].id;
             CHANGED.iter().for_each(|line| reader.line(line));
@@ -271,69 +280,27 @@ fn reaches_goals_after_a_crash_and_under_another_leader() {
     }
 }
 
-/// Text before the goals, without folded sections and blocks, with single spaces.
-fn prose_before_goals(lesson: &Lesson) -> String {
-    let file = Path::new(&lesson.manifest_file).with_file_name("en.md");
-    let prose = std::fs::read_to_string(&file).expect("the prose");
-    let (mut seen, mut in_block, mut folded_at) = (String::new(), false, None);
-    for line in prose.lines() {
-        if line.starts_with("```goals") {
-            break;
-        }
-        if line.starts_with("```") {
-            in_block = !in_block;
-        } else if !in_block {
-            let level = line.bytes().take_while(|byte| *byte == b'#').count();
-            if level > 0 && folded_at.is_none_or(|folded| level <= folded) {
-                folded_at = line.ends_with("{.more}").then_some(level);
-            }
-            if folded_at.is_none() {
-                seen.extend(line.split_whitespace().flat_map(|word| [word, " "]));
+#[test]
+fn the_solution_runs_the_commands_of_each_checklist_in_their_order() {
+    for lesson in lessons() {
+        for (goal, part) in lesson.data.goals.iter().zip(parts(&lesson)) {
+            let mut lines = part.iter();
+            for action in goal.actions.iter().filter(|action| !action.line.is_empty()) {
+                // What follows is a gap for the reader, or a transaction's text.
+                let start = action.line.split(['{', '<']).next().unwrap();
+                assert!(lines.any(|it| it.starts_with(start)), "{}: {start}", lesson.folder);
             }
         }
     }
-    seen
 }
 
 #[test]
-fn mentions_every_line_of_the_first_solution_in_the_text() {
-    let mut missing = String::new();
-    // Where lines are counted, the reader has to find them.
-    for lesson in lessons().into_iter().filter(|lesson| !lesson.data.scored) {
-        let prose = prose_before_goals(&lesson);
-        for (goal, lines) in lesson.data.goals.iter().zip(parts(&lesson)) {
-            for line in lines.into_iter().filter(|line| !is_waiting(line)) {
-                let named = format!("`{line}`");
-                let is_in_hints = goal.hints.iter().any(|hint| hint.contains(&named));
-                if !goal.text.contains(&named) && !prose.contains(&named) && !is_in_hints {
-                    missing += &format!("{}, goal {}: {named}\n", lesson.folder, goal.id);
-                }
-            }
-        }
-    }
-    assert!(missing.is_empty(), "neither the goal, its hints nor the text above names\n{missing}");
-}
-
-#[test]
-fn ignores_lines_that_only_look_like_a_solution() {
-    let lessons = lessons();
-    for (number, goal, lines) in WRONG_WAYS {
-        let Some(lesson) = lessons.iter().find(|lesson| lesson.data.number == *number) else {
-            continue;
-        };
-        let place = lesson.data.goals.iter().position(|it| it.id == *goal);
-        let place = place.unwrap_or_else(|| panic!("{} has no goal {goal}", lesson.folder));
-        let mut reader = match has_own_clusters(lesson) {
-            true => Reader::open_own_cluster(lesson, &lesson.data.goals[place]),
-            false => Reader::open(lesson),
-        };
-        for line in *lines {
-            reader.line(line);
-        }
-        reader.pass(10_000);
-        let goals = reader.session.goals();
-        let reached = goals.iter().any(|view| view.id == *goal && view.reached);
-        assert!(!reached, "{}: this reaches the goal {goal}\n{}", lesson.folder, reader.terminal());
+fn each_guided_lesson_has_checklists_and_ends_with_the_readers_turn() {
+    for lesson in lessons().iter().filter(|lesson| guided(lesson) > 0) {
+        let (turn, checklists) = lesson.data.goals.split_last().unwrap();
+        assert!(checklists.iter().all(|goal| !goal.actions.is_empty()), "{}", lesson.folder);
+        assert!(!turn.start.is_empty() && turn.actions.is_empty(), "{}", lesson.folder);
+        assert!(lesson.sources[checklists.len()].wrong.len() >= 2, "{}", lesson.folder);
     }
 }
 

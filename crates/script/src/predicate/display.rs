@@ -147,6 +147,10 @@ impl Display for Atom {
             Atom::WatchCaughtUp => formatter.write_str("watch caught up"),
             Atom::TxnSucceeded => formatter.write_str("txn succeeded"),
             Atom::TxnRefused => formatter.write_str("txn refused"),
+            Atom::TxnOn { prefix, succeeded } => {
+                let outcome = if *succeeded { "succeeded" } else { "refused" };
+                write!(formatter, "txn on {} {outcome}", quote_word(prefix))
+            }
         }
     }
 }

@@ -80,7 +80,8 @@ impl Predicate {
                 | Atom::WatchRefused
                 | Atom::WatchCaughtUp
                 | Atom::TxnSucceeded
-                | Atom::TxnRefused => true,
+                | Atom::TxnRefused
+                | Atom::TxnOn { .. } => true,
                 Atom::Leader
                 | Atom::LeaderIs(_)
                 | Atom::NoLeader
@@ -219,6 +220,13 @@ pub enum Atom {
     TxnSucceeded,
     /// `txn refused`: a transaction's conditions were not all true.
     TxnRefused,
+    /// `txn on door/ refused`: the same, for a transaction with a condition on a key that starts so.
+    TxnOn {
+        /// Start of the key.
+        prefix: String,
+        /// Whether its conditions were true.
+        succeeded: bool,
+    },
     /// `snapshot saved`: a client has got a backup.
     SnapshotSaved,
 }

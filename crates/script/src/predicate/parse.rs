@@ -193,6 +193,7 @@ fn atom(cursor: &mut Cursor<'_>) -> Result<Atom, Fault> {
         "watch" if cursor.take_keyword("refused") => Ok(Atom::WatchRefused),
         "watch" if cursor.take_keyword("caught") => after(cursor, "up", Atom::WatchCaughtUp),
         "watch" => after(cursor, "fired", Atom::WatchFired),
+        "txn" if cursor.take_keyword("on") => txn_on(cursor),
         "txn" if cursor.take_keyword("refused") => Ok(Atom::TxnRefused),
         "txn" => after(cursor, "succeeded", Atom::TxnSucceeded),
         _ => Err(unknown_statement(at, word)),
@@ -211,6 +212,14 @@ fn after(cursor: &mut Cursor<'_>, word: &str, atom: Atom) -> Result<Atom, Fault>
 
 fn time(cursor: &mut Cursor<'_>) -> Result<Atom, Fault> {
     Ok(Atom::Time { comparison: comparison(cursor)?, time: duration(cursor)? })
+}
+
+fn txn_on(cursor: &mut Cursor<'_>) -> Result<Atom, Fault> {
+    let prefix = cursor.expect_word("a key, or its start")?.to_owned();
+    if cursor.take_keyword("refused") {
+        return Ok(Atom::TxnOn { prefix, succeeded: false });
+    }
+    after(cursor, "succeeded", Atom::TxnOn { prefix, succeeded: true })
 }
 
 fn lock(cursor: &mut Cursor<'_>) -> Result<Atom, Fault> {

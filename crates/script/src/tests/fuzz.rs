@@ -227,7 +227,13 @@ impl Dice {
                 Command::Until { predicate: self.predicate(4), limit }
             }
             33 => Command::Assert(self.predicate(5)),
-            34 => Command::Transfer(self.node()),
+            34 => match self.below(5) {
+                0 => Command::Expire(self.node()),
+                1 => Command::Replace { part: crate::Part::Certificate, node: self.node() },
+                2 => Command::Diagnose { node: self.node(), cause: "slow disk".to_owned() },
+                3 => Command::Proceed,
+                _ => Command::Transfer(self.node()),
+            },
             35 => Command::Disable(*self.pick(&Rule::ALL)),
             36 => Command::Enable(*self.pick(&Rule::ALL)),
             37 => Command::Help(Some("cut".to_owned())),

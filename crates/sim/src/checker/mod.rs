@@ -271,6 +271,8 @@ pub struct Checkers {
     reads: Reads,
     acknowledgements: Acknowledgements,
     violation: Option<Box<Violation>>,
+    /// Whether the run went on after a violation, so that the views of the nodes are unreliable.
+    checks_only_answers: bool,
 }
 
 impl Checkers {
@@ -286,6 +288,7 @@ impl Checkers {
             reads: Reads::default(),
             acknowledgements: Acknowledgements::default(),
             violation: None,
+            checks_only_answers: false,
         }
     }
 
@@ -299,12 +302,19 @@ impl Checkers {
         if self.violation.is_some() {
             return;
         }
-        if let Err(finding) = self.judge(event) {
+        let verdict =
+            if self.checks_only_answers { self.reads.check(event) } else { self.judge(event) };
+        if let Err(finding) = verdict {
             let Finding { property, nodes, index, term, explanation } = *finding;
             let (seq, at) = (event.seq, event.at);
             let violation = Violation { property, seq, at, nodes, index, term, explanation };
             self.violation = Some(Box::new(violation));
         }
+    }
+
+    /// Forgets the violation, and checks only the answers to clients from now on.
+    pub(crate) fn check_only_answers(&mut self) {
+        (self.violation, self.checks_only_answers) = (None, true);
     }
 
     /// Observes an event of another cluster. A call can start before this cluster answers it.

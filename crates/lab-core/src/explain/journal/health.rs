@@ -11,7 +11,7 @@ const SLOW_SYNC: Micros = Micros(1_000_000);
 
 impl Told<'_> {
     /// Names the members that don't answer, or belong to another cluster.
-    pub(super) fn probe(&mut self) {
+    pub(super) fn probe(&mut self, expired: NodeSet) {
         let cluster = self.cluster;
         let own = cluster.node(self.node).member().filter(|_| self.is_exact);
         let config = own.map_or_else(|| cluster.configuration(), |it| it.raft().configuration());
@@ -20,20 +20,26 @@ impl Told<'_> {
                 continue;
             }
             if !self.reaches(peer) {
-                self.unhealthy(peer);
+                self.unhealthy(peer, expired);
             } else if self.is_foreign(peer) {
                 self.mismatch(peer);
             }
         }
     }
 
-    fn unhealthy(&mut self, peer: NodeId) {
+    fn unhealthy(&mut self, peer: NodeId, expired: NodeSet) {
         let mut fields = vec![
             ("round-tripper-name", text("ROUND_TRIPPER_RAFT_MESSAGE")),
             self.member("remote-peer-id", peer),
         ];
         // A paused server accepts connections, and etcd then names no error.
-        if self.is_cut(peer) || self.cluster.node(peer).member().is_none() {
+        if expired.contains(peer) {
+            let why = "tls: failed to verify certificate: x509: certificate has expired or is not \
+                       yet valid";
+            fields.push(("error", text(why)));
+        } else if expired.contains(self.node) {
+            fields.push(("error", text("remote error: tls: expired certificate")));
+        } else if self.is_cut(peer) || self.cluster.node(peer).member().is_none() {
             let why = if self.is_cut(peer) { "i/o timeout" } else { "connect: connection refused" };
             fields.push(("error", text(format!("dial tcp {peer}:2380: {why}"))));
         }

@@ -36,13 +36,13 @@ impl Run {
         let until = self.cluster.now() + Micros::from_secs(seconds);
         while self.cluster.next_at().is_some_and(|at| at <= until) {
             let event = self.cluster.step().expect("an event");
-            self.journal.tell(&self.cluster, &event);
+            self.journal.tell(&self.cluster, &event, Default::default());
         }
     }
 
     fn act(&mut self, action: Action) {
         let event = self.cluster.act(action).expect("a valid action");
-        self.journal.tell(&self.cluster, &event);
+        self.journal.tell(&self.cluster, &event, Default::default());
     }
 
     fn log(&self, node: NodeId) -> String {

@@ -14,6 +14,45 @@ impl ViolationView {
         msg!("violation", property, event, details = self.details())
     }
 
+    /// The two things that contradict each other, for the properties that a missing rule breaks first.
+    pub fn contradiction(&self) -> Option<[Message; 2]> {
+        let nth = |at: usize| names(self.nodes.get(at..=at).unwrap_or_default());
+        let (node, other) = (nth(0), nth(1));
+        let (index, term) = (self.index.unwrap_or(0), self.term.unwrap_or(0));
+        let committed = msg!("clash-committed", index);
+        Some(match self.property {
+            Property::ElectionSafety => [node, other].map(|node| msg!("clash-leads", node, term)),
+            Property::OneVoteATerm => {
+                [other, nth(2)].map(|other| msg!("clash-voted", node, other, term))
+            }
+            Property::LogMatching if self.nodes.len() > 1 => {
+                [msg!("clash-same-entry", node, other, index), msg!("clash-logs-differ")]
+            }
+            Property::LogMatching => [msg!("clash-accepted", node, index), msg!("clash-gap", node)],
+            Property::LeaderCompleteness => [committed, msg!("clash-leader-lacks", node)],
+            Property::StateMachineSafety => [committed, msg!("clash-lacks", node)],
+            Property::DurableOnQuorum => [committed, msg!("clash-few-disks")],
+            Property::CommitNeverBack => {
+                [msg!("clash-knew", node), msg!("clash-commit-back", node, index)]
+            }
+            Property::TermNeverBack => {
+                [msg!("clash-later-term", node), msg!("clash-term-back", node, term)]
+            }
+            Property::UpToDateLeader => {
+                [msg!("clash-newer-log", node, other), msg!("clash-voted-anyway", node, other)]
+            }
+            Property::DurableBeforeAcknowledged => {
+                [msg!("clash-acknowledged", node), msg!("clash-not-on-disk", node)]
+            }
+            Property::OneLeaderCommits => {
+                [msg!("clash-two-leaders", node, other), msg!("clash-old-commits", term)]
+            }
+            Property::QuorumOverlap => [msg!("clash-members", node, index), msg!("clash-overlap")],
+            Property::ReadSeesWrites => [msg!("clash-write-ok"), msg!("clash-read-missed")],
+            _ => return None,
+        })
+    }
+
     /// What happened, and the rule that forbids it. Each sentence uses only the data that the
     /// checkers always give for its property.
     fn details(&self) -> Message {

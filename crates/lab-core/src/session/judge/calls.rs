@@ -1,9 +1,10 @@
 //! Matches calls with the filter of a predicate: `write of name = john through n2`.
 
 use script::predicate::{CallFilter, CallKind};
-use sim::member::Request;
 use sim::member::kv_core::Bytes;
 use sim::member::raft_core::NodeId;
+use sim::member::{Request, Response};
+use sim::{CallId, Cluster, HistoryRecord, Outcome};
 
 /// Whether a request to `endpoint` matches the filter. `node` is the filter's node.
 pub(super) fn fits(
@@ -26,8 +27,23 @@ pub(super) fn fits(
         })
 }
 
+/// Whether a transaction succeeded; `None` for other calls, and without a condition on a key that
+/// starts with `prefix`.
+pub(super) fn txn_on(cluster: &Cluster, id: CallId, prefix: &str) -> Option<bool> {
+    let Some(Outcome::Ok { response: Response::Txn(answer), .. }) = cluster.outcome(id) else {
+        return None;
+    };
+    let request = cluster.history().iter().rev().find_map(|record| match record {
+        HistoryRecord::Call { call, request, .. } if *call == id => Some(request),
+        _ => None,
+    })?;
+    let Request::Txn(txn) = &**request else { return None };
+    let compares = txn.compare.iter().any(|it| it.key.as_slice().starts_with(prefix.as_bytes()));
+    compares.then_some(answer.succeeded)
+}
+
 /// Whether a request reads or changes this key.
-fn is_about(request: &Request, key: &[u8]) -> bool {
+pub(super) fn is_about(request: &Request, key: &[u8]) -> bool {
     let (first, end) = match request {
         Request::Put(put) => (&put.key, None),
         Request::Range { range, .. } => (&range.key, range.range_end.as_ref()),
