@@ -115,6 +115,7 @@ impl Notice {
     }
 
     /// A session was opened. `state` describes the cluster in it.
+    #[inline(never)]
     pub(crate) fn opened(loaded: &Loaded, state: &str) -> Notice {
         let text = match (loaded.source, loaded.is_same) {
             (Source::Link, true) => t!("notice-opened-link", state),

@@ -186,6 +186,7 @@ fn speed_choice(stepping: &Stepping, on_action: &Callback<Action>) -> Html {
 }
 
 /// Says that there is a second timeline, with a button that switches to it.
+#[inline(never)]
 pub(crate) fn other_timeline(other: OtherFuture, on_action: &Callback<Action>) -> Html {
     html! {
         <div class="parted">

@@ -8,6 +8,7 @@ use crate::app::action::Action;
 use crate::session_controller::solution::Caption;
 
 /// The line with its comment and answer, and a button that plays it again.
+#[inline(never)]
 pub(crate) fn replay(caption: &Caption, on_action: &Callback<Action>) -> Html {
     let Caption { comment, line, answer } = caption;
     html! {

@@ -66,6 +66,7 @@ impl Users {
     }
 
     /// Carries out a request that its user may make.
+    #[inline(never)]
     pub(crate) fn apply(
         &mut self,
         request: &AuthRequest,
