@@ -95,7 +95,7 @@ fn says_that_a_command_is_ruled_out() {
     let mut paste = lab_core::session::Pasting::new(&reader.session, "transfer n1".to_owned());
     assert!(paste.read_on(&mut reader.session, usize::MAX).is_err());
     let note = reader.session.coaching("your-turn").unwrap().note.unwrap();
-    assert_eq!(note.to_string(), "Not yet: that failed: this goal rules out `transfer`");
+    assert_eq!(note.to_string(), "Not yet: that failed (this goal rules out `transfer`).");
 }
 
 #[test]
