@@ -1,6 +1,6 @@
 // The bar that keeps the current action in sight. On a phone, where a panel covers the text, it stands in for the goal.
 
-import { all, element, find } from "./dom.js";
+import { all, element, find, targetOf } from "./dom.js";
 import { program } from "./host.js";
 import { t } from "./words.js";
 
@@ -28,6 +28,12 @@ function goTo(part) {
   program?.showPanel("");
   requestAnimationFrame(() => part.scrollIntoView());
 }
+
+// The keyboard must not lead to a part of the text that a panel covers.
+find("#main").addEventListener("focusin", (event) => {
+  const part = targetOf(event);
+  if (narrow.matches && part?.matches(".prose :focus-visible") && document.querySelector(".panels[data-open]")) program?.showPanel("");
+});
 
 /** The buttons that an action has. @param {HTMLElement} action */
 function waysOf(action) {

@@ -100,7 +100,11 @@ async function tabbed(page) {
           (candidate.matches(".node-focus, .link-hit") && style.stroke !== "none")
         );
       });
-      const box = element.getBoundingClientRect();
+      const whole = element.getBoundingClientRect();
+      // A table can be taller than the window.
+      const box = whole.height > innerHeight && whole.top < innerHeight && whole.bottom > 0
+        ? new DOMRect(whole.left, Math.max(whole.top, 0), whole.width, Math.min(whole.bottom, innerHeight) - Math.max(whole.top, 0))
+        : whole;
       // Part of the element, or of its label, must not be covered by anything else.
       const seen = [[0.5, 0.5], [0.1, 0.2], [0.9, 0.8], [0.1, 0.8], [0.9, 0.2]].some(([x, y]) => {
         const top = document.elementFromPoint(box.left + box.width * x, box.top + box.height * y);
