@@ -153,7 +153,12 @@ describe("lessons", () => {
 
         const lines = solution(lesson);
         const half = Math.ceil(lines.length / 2);
-        for (const line of lines.slice(0, half)) await learner.type(line);
+        const types = async (line) => {
+          await learner.type(line);
+          // Another client's command leaves the prompt free, but a reader waits for its answer.
+          if (/^client .*[^&]$/.test(line)) await passes(500);
+        };
+        for (const line of lines.slice(0, half)) await types(line);
         const state = async () => ({
           event: await learner.event(),
           lines: ofThisCluster(await learner.lines()),
@@ -174,12 +179,11 @@ describe("lessons", () => {
         assert.deepEqual(await state(), left);
         await learner.arrives();
 
-        for (const line of lines.slice(half)) await learner.type(line);
+        for (const line of lines.slice(half)) await types(line);
         await until(`all goals of ${lesson.id}`, async () => (await reached(page)).length === all.length);
         for (const { id, because } of guided(lesson)) {
           if (because !== "") assert.ok((await goal(page, id).innerText()).includes(because.replaceAll("`", "")));
         }
-        
 
         await learner.timeline.focus();
         await page.keyboard.press("Home");
